@@ -137,6 +137,17 @@ def scan(shell: Shell, keys: int) -> tuple[float, None]:
     return application.check(DUNLIN), None
 
 
+def followed_scan(shell: Shell, keys: int) -> tuple[float, None]:
+    (old,), news = addresses(6379, 1), addresses(7001, 3)
+    start(shell, REDIS, [old])
+    application = Application(old, keys)
+    shell.run(f"at {old} acl setuser default -psync -sync -replconf '-config|get'")
+    start(shell, DUNLIN, news)
+    shell.paste("follow-scan", "refuse", "finish-scan", OLD=old, NEW=news[0], PRIMARIES=old)
+    application.address = news[0]
+    return application.check(DUNLIN), None
+
+
 WAYS = {
     "replication": replication,
     "sentinel": sentinel,
@@ -148,4 +159,5 @@ WAYS = {
     "cluster-import": partial(new_cluster, 3, ["import", "refuse", "finish"]),
     "dumps": partial(new_cluster, 3, ["refuse", "dumps"]),
     "scan": scan,
+    "followed-scan": followed_scan,
 }

@@ -49,7 +49,7 @@ import picocli.CommandLine.Parameters;
             "  clusterctl import dump.rdb",
             "  clusterctl import a/appendonlydir b/appendonlydir c/appendonlydir",
             "  clusterctl import --from 10.0.0.9:6379 --follow",
-            "  clusterctl import --from 10.0.0.9:6379 --scan"
+            "  clusterctl import --from 10.0.0.9:6379 --scan --follow"
         })
 final class ImportCommand implements Callable<Integer> {
     private final Session session;
@@ -90,9 +90,9 @@ final class ImportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (source.scan && (source.address == null || source.follows())) {
+        if (source.scan && source.address == null) {
             throw CliException.usage(
-                    "--scan copies a running server once, and cannot follow it",
+                    "only a running server can be scanned",
                     "clusterctl import --from HOST:PORT --scan");
         }
         if (check) {
@@ -160,7 +160,7 @@ final class ImportCommand implements Callable<Integer> {
             checked.add(configuration.toString());
         }
         if (source.address != null) {
-            checker.server(sourceServers(run), source.scan);
+            checker.server(sourceServers(run), source.scan, source.follows());
         } else if (!files.isEmpty()) {
             checker.files(open(run));
         }
@@ -181,10 +181,14 @@ final class ImportCommand implements Callable<Integer> {
         }
         Servers from = source.address == null ? null : sourceServers(run);
         Preview preview = target.preview(describe(from, run), session, cluster, run);
-        LoadCounts tally =
-                from != null ? fromServer(from, load, preview, run) : load.run(open(run), preview);
         return preview.addTo(
-                Results.loaded("Import", sources(), target.dryRun, tally, run.seconds()));
+                from != null
+                        ? fromServer(from, load, preview, run)
+                        : loaded(load.run(open(run), preview), run));
+    }
+
+    private Results.Result loaded(LoadCounts tally, DataRun run) {
+        return Results.loaded("Import", sources(), target.dryRun, tally, run.seconds());
     }
 
     private LoadSource describe(@Nullable Servers from, DataRun run) throws IOException {
@@ -218,23 +222,26 @@ final class ImportCommand implements Callable<Integer> {
                 .requiring(source.name.names(source.login));
     }
 
-    private LoadCounts fromServer(Servers from, Load load, Preview preview, DataRun run)
+    private Results.Result fromServer(Servers from, Load load, Preview preview, DataRun run)
             throws IOException {
         var live =
                 new LiveImport(
                         from, load, preview, session.environment().scratch(), run.progress());
+        boolean follows = source.follows() && !target.dryRun;
         if (source.scan) {
-            return live.scan();
+            LiveImport.Scanned scan = follows ? live.scanAndFollow(cutover(run)) : live.scan();
+            return Results.withVerdict(loaded(scan.counts(), run), scan.verdict());
         }
-        if (!source.follows() || target.dryRun) {
-            return live.copy();
-        }
+        return loaded(follows ? live.follow(cutover(run)) : live.copy(), run);
+    }
+
+    private Cutover cutover(DataRun run) {
         var end =
                 new Cutover(
                         source.quietSeconds == null
                                 ? null
                                 : Duration.ofSeconds(source.quietSeconds));
         run.onSignal(end::request);
-        return live.follow(end);
+        return end;
     }
 }

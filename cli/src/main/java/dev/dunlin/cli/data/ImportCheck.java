@@ -72,7 +72,8 @@ public final class ImportCheck {
         finish(survey);
     }
 
-    public void server(Servers source, boolean scan) throws IOException {
+    /// @param follows whether the user wants to follow the source's writes
+    public void server(Servers source, boolean scan, boolean follows) throws IOException {
         var configuration =
                 source.withRetries(run.progress(), () -> SourceConfiguration.of(source));
         sharded = configuration.cluster();
@@ -102,6 +103,8 @@ public final class ImportCheck {
         }
         Survey survey = survey();
         survey.read(source, scratch, scan);
+        warnings.addAll(survey.warnings());
+        survey.noTracking().ifPresent((follows ? obstacles : warnings)::add);
         finish(survey);
     }
 

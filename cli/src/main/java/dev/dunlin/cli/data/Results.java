@@ -9,6 +9,7 @@ import dev.dunlin.backup.archive.ArchiveSurvey;
 import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.LoadCounts;
 import dev.dunlin.backup.load.Omissions;
+import dev.dunlin.backup.load.Verdict;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.Table;
 import dev.dunlin.cli.output.Words;
@@ -20,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -222,6 +224,17 @@ public final class Results {
                                 "seconds",
                                 seconds)));
         return new Result(text, document);
+    }
+
+    /// {@return the result of a scan, whose status also says whether the copy is exact}
+    public static Result withVerdict(Result result, Verdict verdict) {
+        var status =
+                new TreeMap<Object, Object>(
+                        (Map<?, ?>) Objects.requireNonNull(result.document().get("status")));
+        status.put("verdict", verdict.name().toLowerCase(Locale.ROOT));
+        var document = new LinkedHashMap<>(result.document());
+        document.put("status", status);
+        return new Result(result.text(), document);
     }
 
     /// {@return the result of a restore of settings and users alone}

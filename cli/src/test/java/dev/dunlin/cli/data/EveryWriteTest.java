@@ -112,7 +112,8 @@ class EveryWriteTest {
         }
     }
 
-    private static void everyWrite(long seed, Object... arguments) throws IOException {
+    /// {@return what the program has printed}
+    static String everyWrite(long seed, Object... arguments) throws IOException {
         Programs.Result result =
                 Programs.result(
                         "",
@@ -127,5 +128,6 @@ class EveryWriteTest {
                         "dev.dunlin.node.command.EveryWrite",
                         arguments);
         assertThat(result.status()).as(result.output()).isZero();
+        return result.output();
     }
 }

@@ -1,17 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.data;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.cli.ExitCode;
+import dev.dunlin.formats.memory.Blob;
+import dev.dunlin.formats.rdb.DumpPayload;
+import dev.dunlin.formats.rdb.PayloadFile;
+import dev.dunlin.formats.rdb.RdbRecord;
+import dev.dunlin.formats.rdb.RdbValue;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;
 import dev.dunlin.testkit.Words;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @SuppressWarnings("NullAway.Init")
 @SystemTest
 class ImportScanTest {
-    private static final String[] HOSTED =
+    static final String[] HOSTED =
             Words.of(
                     "--rename-command PSYNC a --rename-command SYNC b --rename-command CONFIG c"
                             + " --rename-command REPLCONF d --rename-command MODULE e");
@@ -57,10 +67,10 @@ class ImportScanTest {
 
         assertThat(target.clusterctl(1, "import", "--from", source.address()))
                 .contains("import with --scan");
-        scan(2, source.address(), "--follow");
-        assertThat(scan(0, source.address()))
+        assertThat(scan(0, source.address(), "-o", "json"))
                 .contains("counted no write")
-                .doesNotContain("warning");
+                .containsPattern("\"verdict\" ?: \"exact\"")
+                .doesNotContain("warning:");
 
         assertThat(target.contents()).isEqualTo(source.contents());
         assertThat(target.each("FCALL", "seven", 0)).containsOnly("7");
@@ -111,13 +121,66 @@ class ImportScanTest {
     }
 
     @Test
+    void
+            givenAnOldServerWithoutFunctionsAndTracking_whenCheckedAndRolledBack_thenItsLimitsAreKnownInAdvance()
+                    throws Exception {
+        TestServers old =
+                open.add(
+                        TestServers.ofRedis(
+                                temp,
+                                1,
+                                Programs.words(
+                                        HOSTED,
+                                        Stream.of("FUNCTION", "PEXPIRETIME", "CLIENT")
+                                                .map(name -> List.of("--rename-command", name, ""))
+                                                .toList())));
+        old.run("SET earlier 1");
+        assertThat(scan(0, old.address(), "--check"))
+                .contains("a rollback cannot bring streams", "cannot --follow", "CLIENT ID");
+        assertThat(scan(4, old.address(), "--follow"))
+                .contains("does not announce", "--scan alone");
+        target.run("SET later 1", "XADD stream 1 a 1");
+        Object[] rollback = {"import", "--from", target.address(), "--flush", "--yes"};
+
+        assertThat(old.clusterctl(4, rollback))
+                .contains("\"stream\"", "Redis 7.0", "nothing was changed");
+        target.run("DEL stream");
+        old.clusterctl(0, rollback);
+
+        assertThat(old.run("KEYS *")).isEqualTo("later");
+    }
+
+    /// Valkey stores such a document.
+    @Test
+    void givenAJsonStringThatIsNotUtf8_whenImported_thenTheKeyIsNamedBeforeTheFlush()
+            throws Exception {
+        var body = new ByteArrayOutputStream();
+        var rdb = new PayloadFile(body);
+        var document = new RdbValue.Json(Blob.of("{\"name\":\"Ren\u00e9\"}".getBytes(ISO_8859_1)));
+        rdb.entry(
+                "customer:7".getBytes(ISO_8859_1),
+                RdbRecord.Entry.NEVER,
+                Blob.of(DumpPayload.of(document)).array());
+        rdb.end();
+        Path file = Files.write(temp.resolve("dump.rdb"), rdb.header());
+        Files.write(file, body.toByteArray(), StandardOpenOption.APPEND);
+        target.run("SET earlier 1");
+
+        assertThat(target.clusterctl(4, "import", file, "--flush", "--yes"))
+                .contains("customer:7", "not UTF-8");
+
+        assertThat(target.contents()).containsOnlyKeys("earlier");
+    }
+
+    @Test
     void givenAHostedServer_whenChecked_thenItsKeysAreReadAndItsConfigurationIsNot()
             throws Exception {
         TestServers source = open.add(TestServers.ofRedis(temp, 1, HOSTED));
         source.run("MSET a 1 b 2");
 
         assertThat(scan(0, source.address(), "--check"))
-                .contains("refuses MODULE LIST (ERR), CONFIG GET", "2 keys");
+                .contains("refuses MODULE LIST (ERR), CONFIG GET", "2 keys")
+                .doesNotContain("rollback", "--follow");
         assertThat(
                         target.clusterctl(
                                 5, "import", "--check", "--from", source.address(), "--wait", 0))
@@ -136,8 +199,8 @@ class ImportScanTest {
                                 real.port(0),
                                 "redis.call('INCR', 'new') return {'0', {'list', 'gone', 'list'}}"));
 
-        assertThat(scan(0, source.address()))
-                .contains("was written to during the scan", "can lack new");
+        assertThat(scan(0, source.address(), "-o", "json"))
+                .contains("was written to during the scan", "can lack new", "\"inexact\"");
 
         assertThat(target.contents()).containsOnlyKeys("list");
         assertThat(target.run("LLEN list")).isEqualTo("2");

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 /// Sends every write command to a node, and compares nodes. `EveryWriteTest` of the module cli runs it as a program.
 ///
 /// ```
+/// cases                                  prints the lines of WriteCases
 /// send PORT OTHER-PORT SEED COMMANDS     COMMANDS of each family; MIGRATE goes to the other node
 /// compare PORT NAME=PORT[,PORT]...       the nodes of each name together must hold what the first node holds
 /// ```
@@ -50,6 +51,10 @@ public final class EveryWrite {
     }
 
     public static void main(String[] args) throws IOException {
+        if (args[0].equals("cases")) {
+            WriteCases.lines().forEach(System.out::println);
+            return;
+        }
         try (var node = new RespConnection(Integer.parseInt(args[1]))) {
             if (args[0].equals("send")) {
                 new EveryWrite(node)

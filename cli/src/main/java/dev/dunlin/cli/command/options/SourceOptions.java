@@ -13,9 +13,7 @@ public final class SourceOptions {
             description = "A running server, or any nodes of a running cluster, with commas.")
     public @Nullable String address;
 
-    @Option(
-            names = "--follow",
-            description = "Keep replicating its writes until Ctrl-C or SIGTERM.")
+    @Option(names = "--follow", description = "Keep copying its writes until Ctrl-C or SIGTERM.")
     boolean follow;
 
     @Option(
@@ -28,7 +26,7 @@ public final class SourceOptions {
             names = "--scan",
             description =
                     "Copy with SCAN and DUMP, from a hosted Redis that forbids PSYNC."
-                            + " Stop its writers first, or the copy can miss their changes.")
+                            + " Without --follow, stop its writers first, or the copy can miss their changes.")
     public boolean scan;
 
     @Mixin public SourceLoginOptions login = new SourceLoginOptions();

@@ -110,6 +110,11 @@ final class DryRunOutput implements Output {
     }
 
     @Override
+    public boolean isDryRun() {
+        return true;
+    }
+
+    @Override
     public void sourceTime(long unixMs) {
         savedMs = unixMs;
     }

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +29,9 @@ public final class LiveImport {
     private static final Duration ROUND_PERIOD = Duration.ofMillis(200);
     private static final Duration IN_SYNC_DELAY_MAX = Duration.ofSeconds(1);
     private static final Duration STALL_MAX = Duration.ofMinutes(3);
+
+    /// The result of a scan.
+    public record Scanned(LoadCounts counts, Verdict verdict) {}
 
     @FunctionalInterface
     private interface Endless {
@@ -62,20 +64,31 @@ public final class LiveImport {
     }
 
     /// Copies the keys one by one, from a source that forbids replication.
-    public LoadCounts scan() throws IOException {
+    public Scanned scan() throws IOException {
         requireApart(load.target());
         try (var open = new Resources()) {
-            List<ScanInput> inputs = ScanInput.download(source, scratch, open, progress);
-            List<String> doubts = new ArrayList<>();
-            for (ScanInput input : inputs) {
-                input.doubt(source).ifPresent(doubts::add);
-            }
-            progress.note(
-                    doubts.isEmpty()
-                            ? "the source has counted no write during the scan; later writes are not copied"
-                            : "warning: " + doubts.getFirst() + ", so " + ScanRules.MAY_MISS);
-            return load.run(inputs, approval);
+            SourceScan scan = SourceScan.download(source, scratch, open, progress);
+            progress.note(ScanRules.explain(scan.verdict(), scan.server()));
+            return new Scanned(load.run(scan.inputs(), approval), scan.verdict());
         }
+    }
+
+    /// Same, and copies changed keys again until `end` is due. Throws unless the result is exact.
+    public Scanned scanAndFollow(Cutover end) throws IOException {
+        Target target = load.target();
+        requireApart(target);
+        Pass pass;
+        Verdict verdict;
+        try (var shards = new ShardFollowers(source, scratch, progress);
+                var copied = new KeySet(scratch)) {
+            List<Input> inputs = ScanFollow.download(shards, progress);
+            pass = load.prepareForCopies(load.check(target, inputs, approval).approved());
+            verdict = new ScanFollow(shards, copied, load, pass, progress).run(inputs, end);
+        }
+        if (pass.tally().inexactStreams().sum() > 0) {
+            progress.note(Load.INEXACT_STREAMS);
+        }
+        return new Scanned(conclude(pass, verdict), verdict);
     }
 
     /// Copies the data, and then all writes until `end` is due.
@@ -119,12 +132,22 @@ public final class LiveImport {
                 threads.shutdownNow();
             }
         }
+        return conclude(pass, atRest ? Verdict.EXACT : Verdict.INEXACT);
+    }
+
+    private LoadCounts conclude(Pass pass, Verdict verdict) throws IOException {
         load.confirm(pass);
-        if (atRest) {
+        if (verdict == Verdict.EXACT) {
             progress.note("the target has every write up to now: clients can switch now");
         }
         load.releaseTimes(pass);
-        if (!atRest) {
+        if (verdict == Verdict.UNKNOWN) {
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    "the source's INFO does not show whether clients still write, or have used SWAPDB",
+                    "if you know that they do neither, the copy is exact, and clients can switch");
+        }
+        if (verdict == Verdict.INEXACT) {
             throw new BackupException(
                     BackupException.Kind.PRECONDITION,
                     "the import has ended while clients still write to the source",

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: the caller's, which waits for those of the inputs.
 public final class Load {
+    static final String INEXACT_STREAMS =
+            "warning: streams that are rebuilt with commands lose pending entries whose messages were deleted or trimmed";
+
     private static final int INPUTS_AT_ONCE = 8;
 
     /// A full cache may evict up to this part of the keys. More shows that it is too small.
@@ -311,10 +314,7 @@ public final class Load {
         trial.tally().omissions().all().forEach(omission -> warnOfOmission(omission.text()));
         long inexact = trial.tally().inexactStreams().sum();
         if (inexact > 0) {
-            progress.note(
-                    "warning: streams that are rebuilt with commands lose pending entries whose messages were deleted or trimmed; this may affect "
-                            + inexact
-                            + " of them");
+            progress.note(INEXACT_STREAMS + "; this may affect " + inexact + " of them");
         }
         List<SlotSet> slots = dryRuns.stream().map(DryRunOutput::slots).toList();
         for (int i = 0; i < inputs.size(); i++) {
@@ -333,7 +333,9 @@ public final class Load {
                 }
             }
         }
-        LoadedLibraries.conflicts(inputs, dryRuns.stream().map(DryRunOutput::libraries).toList())
+        LoadedLibraries.conflicts(
+                        inputs.stream().map(Input::name).toList(),
+                        dryRuns.stream().map(DryRunOutput::libraries).toList())
                 .forEach(progress::note);
         var memory = new MemoryCheck(target, options, restores, progress);
         fullCache = memory.run(dryRuns);
@@ -355,6 +357,13 @@ public final class Load {
         Target target = withRoom(target());
         state = State.PARTIAL;
         return begin(trial, target, Pass.Log.NONE, null);
+    }
+
+    /// Same as [#prepare], for keys that are copied again when they change. Their TTLs need no hold, because each copy is whole.
+    Pass prepareForCopies(Pass trial) throws IOException {
+        // An evicted key would not be copied again.
+        fullCache = false;
+        return prepare(trial);
     }
 
     /// Same as [#prepare], for a log that clients may watch. No key may expire before that log says so.

@@ -55,6 +55,11 @@ interface Output {
     /// Reports a key of a snapshot that is about to be written, and has not expired.
     default void key(int database, int slot, byte[] key) throws IOException {}
 
+    /// {@return whether it only checks, so that a value should be examined as the target would}
+    default boolean isDryRun() {
+        return false;
+    }
+
     /// Reports the Unix time at which the snapshot was saved.
     default void sourceTime(long savedMs) {}
 

@@ -2,6 +2,7 @@
 package dev.dunlin.backup.load;
 
 import dev.dunlin.backup.log.CommandText;
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.base.cluster.Slot;
@@ -145,6 +146,9 @@ final class Pipelines implements Output, Closeable {
         /// The first two words of each command.
         private final Queue<List<byte[]>> unanswered = new ArrayDeque<>();
 
+        /// Those of the transaction whose replies are being read, from its MULTI on.
+        private final List<List<byte[]>> queued = new ArrayList<>();
+
         /// The arguments of the next CHANGEFEED APPLY.
         private final List<byte[]> batch = new ArrayList<>();
 
@@ -223,15 +227,27 @@ final class Pipelines implements Output, Closeable {
 
                     throw link.error(CommandText.shown(command), refusal);
                 }
-                if (reply instanceof List<?> results && CommandText.name(command).equals("EXEC")) {
-                    for (Object result : results) {
-                        if (result instanceof Link.Refusal refusal) {
-                            throw link.error("a command of a transaction", refusal);
-                        }
-                    }
+                String name = CommandText.name(command);
+                if (name.equals("EXEC")) {
+                    requireSuccess(link, reply);
+                } else if (name.equals("MULTI") || !queued.isEmpty()) {
+                    queued.add(command);
                 }
             }
             answeredNs = System.nanoTime();
+        }
+
+        private void requireSuccess(Link from, Object replyToExec) throws BackupException {
+            if (replyToExec instanceof List<?> results) {
+                for (int i = 0; i < results.size(); i++) {
+                    if (results.get(i) instanceof Link.Refusal refusal) {
+                        throw from.error(
+                                CommandText.shown(queued.get(i + 1)) + " in a transaction",
+                                refusal);
+                    }
+                }
+            }
+            queued.clear();
         }
     }
 }

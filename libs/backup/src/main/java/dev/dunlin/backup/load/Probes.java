@@ -57,7 +57,7 @@ final class Probes {
 
     /// Throws if a primary accepts no write now.
     ///
-    /// @param flush whether it must also accept FLUSHALL and FUNCTION FLUSH
+    /// @param flush whether it must also accept FLUSHALL, and FUNCTION FLUSH if it has functions at all
     static void requireWritable(Servers servers, Shard shard, boolean flush) throws IOException {
         servers.ask(
                 shard.address(),
@@ -76,12 +76,18 @@ final class Probes {
                     for (String command :
                             flush ? List.of("FLUSHALL", "FUNCTION FLUSH") : List.<String>of()) {
                         if (queued(link, List.of(command.split(" ", -1)), "never").orElse("")
-                                instanceof Link.Refusal refusal) {
+                                        instanceof Link.Refusal refusal
+                                && !lacksFunctions(refusal)) {
                             throw link.error(command, refusal);
                         }
                     }
                     return link;
                 });
+    }
+
+    /// {@return whether this reply comes from a server without the command FUNCTION} Redis 6 and some hosted services are such.
+    static boolean lacksFunctions(Link.Refusal refusal) {
+        return refusal.text().matches("(?is)ERR unknown command ['`]function['`].*");
     }
 
     /// {@return why the server does not take these commands in one transaction} None of them runs. The caller closes the link.

@@ -33,10 +33,20 @@ public final class Replay {
     private static final Set<String> SINCE_REDIS_8_8 =
             Set.of("ARMSET", "XCFGSET", "XIDMPRECORD", "XNACK");
 
+    /// Older servers have these commands, but cannot read the payloads and options that they get here.
+    private static final Set<String> SINCE_REDIS_7 = Set.of("RESTORE", "RESTORE-ASKING", "XSETID");
+
     /// The latest expiry time that a client may give a field, in the year 4199. Files can have later ones.
     private static final long FIELD_TIME_MAX_MS = (1L << 46) - 1;
 
+    /// Gets each key of a snapshot before it is written.
+    @FunctionalInterface
+    interface Watcher {
+        void writing(RdbRecord.Entry entry) throws IOException;
+    }
+
     private final Pass pass;
+    private final Watcher watcher;
     private final Input input;
     private final Output out;
     private final LogReplay log;
@@ -49,6 +59,11 @@ public final class Replay {
     private long offset = -1;
 
     Replay(Pass pass, Input input, Output out) {
+        this(pass, input, out, _ -> {});
+    }
+
+    Replay(Pass pass, Input input, Output out, Watcher watcher) {
+        this.watcher = watcher;
         this.pass = pass;
         this.input = input;
         this.out = out;
@@ -159,6 +174,10 @@ public final class Replay {
         if (!expired) {
             out.key(database, slot, key);
         }
+        if (out.isDryRun() && entry.value() instanceof RdbValue.Json document) {
+            requireLoadable(key, document);
+        }
+        watcher.writing(entry);
         keys.select(database, slot);
         KeyWriter.Value value =
                 name -> {
@@ -180,6 +199,21 @@ public final class Replay {
             value.write(key);
         }
         pass.tally().keys().increment();
+    }
+
+    private void requireLoadable(byte[] key, RdbValue.Json document) throws BackupException {
+        Optional<String> fault = JsonTextRules.fault(document.text());
+        if (fault.isPresent()) {
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    "the JSON document "
+                            + CommandText.shown(key)
+                            + " of "
+                            + input.name()
+                            + " "
+                            + fault.orElseThrow(),
+                    "correct the document on the source, or delete it");
+        }
     }
 
     /// Takes a key that must not exist afterwards. Only a merge that overwrites deletes it.
@@ -213,6 +247,16 @@ public final class Replay {
                             + " needs "
                             + name
                             + ", which the target does not have",
+                    "upgrade the target, or delete the key on the source");
+        }
+        if (SINCE_REDIS_7.contains(name) && !pass.target().hasCommand(Target.OF_REDIS_7)) {
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    "the key "
+                            + CommandText.shown(command.get(1).array())
+                            + " of "
+                            + input.name()
+                            + " needs a target with Redis 7.0 or later",
                     "upgrade the target, or delete the key on the source");
         }
         List<byte[]> words = ValueCommands.arrays(command);

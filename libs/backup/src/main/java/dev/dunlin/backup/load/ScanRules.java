@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import static java.util.stream.Collectors.toSet;
+
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.ServerInfo;
-import java.util.Optional;
+import java.util.Set;
 
 /// Decides from INFO whether a server can be scanned, and whether the copy is exact.
 final class ScanRules {
     /// What the user is told of a copy that may not be exact.
-    static final String MAY_MISS =
+    private static final String MAY_MISS =
             "the copy can lack new and renamed keys, keep deleted keys, and have old values or a part of a"
-                    + " transaction. For an exact copy, stop the writers, and import again with --flush";
+                    + " transaction";
 
     /// A save resets this counter. The replication offset would not do, because pings advance it.
     private static final String CHANGES = "rdb_changes_since_last_save";
@@ -35,17 +37,60 @@ final class ScanRules {
         }
     }
 
-    /// {@return why the copy may not be exact; empty if the server has counted no write}
-    static Optional<String> doubt(ServerInfo before, ServerInfo after) {
-        long changes = after.number(CHANGES) - before.number(CHANGES);
-        if (changes > 0) {
-            return Optional.of("was written to during the scan");
+    /// {@return whether a copy that was made between these moments is exact}
+    ///
+    /// The counter of changes decides if it can. But a save resets it, some services hide it, and Valkey 9.2 counts expiry there.
+    /// The calls of write commands decide then.
+    static Verdict verdict(Counters before, Counters after) {
+        ServerInfo now = after.info();
+        long changes = now.number(CHANGES) - before.info().number(CHANGES);
+        if (changes == 0
+                && !now.text(CHANGES).isEmpty()
+                && now.text(SAVED).equals(before.info().text(SAVED))) {
+            return Verdict.EXACT;
         }
-        return changes < 0
-                        || after.text(CHANGES).isEmpty()
-                        || !after.text(SAVED).equals(before.text(SAVED))
-                ? Optional.of("does not show whether it was written to during the scan")
-                : Optional.empty();
+        if (changes > Math.max(0, after.removals() - before.removals())) {
+            return Verdict.INEXACT;
+        }
+        Set<Counters.Kind> called =
+                after.commands().entrySet().stream()
+                        .filter(calls -> calls.getValue().count() != before.calls(calls.getKey()))
+                        .map(calls -> calls.getValue().kind())
+                        .collect(toSet());
+        if (!countsCalls(before, after)) {
+            return Verdict.UNKNOWN;
+        }
+        if (called.contains(Counters.Kind.WRITE)) {
+            return Verdict.INEXACT;
+        }
+        return called.contains(Counters.Kind.UNKNOWN) ? Verdict.UNKNOWN : Verdict.EXACT;
+    }
+
+    /// {@return whether the server has counted its commands between these moments, without a reset} Reading them calls INFO.
+    static boolean countsCalls(Counters before, Counters after) {
+        return after.calls("info") > before.calls("info")
+                && before.commands().keySet().stream()
+                        .allMatch(name -> after.calls(name) >= before.calls(name));
+    }
+
+    /// {@return what the user is told at the end of a scan}
+    static String explain(Verdict verdict, String server) {
+        return switch (verdict) {
+            case EXACT ->
+                    "the source has counted no write during the scan; later writes are not copied";
+            case INEXACT ->
+                    "warning: "
+                            + server
+                            + " was written to during the scan, so "
+                            + MAY_MISS
+                            + ". For an exact copy, import again with --flush, and either stop the writers first or add --follow";
+            case UNKNOWN ->
+                    "warning: "
+                            + server
+                            + " does not show whether it was written to during the scan. If it was, "
+                            + MAY_MISS
+                            + ". The copy is exact if all writers had stopped";
+        };
     }
 
     static boolean hasFunctions(ServerInfo info) {

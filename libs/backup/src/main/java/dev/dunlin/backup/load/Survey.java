@@ -8,13 +8,16 @@ import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
+import dev.dunlin.backup.server.Tracking;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Finds what of a source's data and commands would not carry over, for `clusterctl import --check`. It runs the check of an import
 /// against an empty node, but goes on after each obstacle.
@@ -46,6 +49,8 @@ public final class Survey {
     private final SortedSet<String> multiKeyCommands = new TreeSet<>();
     private final SortedSet<String> missingCommands = new TreeSet<>();
     private final SortedSet<String> indexes = new TreeSet<>();
+    private final SortedSet<String> warnings = new TreeSet<>();
+    private @Nullable String noTracking;
     private boolean complete = true;
 
     /// @param node a standalone Dunlin node; nothing is written to it
@@ -86,11 +91,15 @@ public final class Survey {
     public void read(Servers source, Path scratch, boolean scan) throws IOException {
         for (Shard shard : source.withRetries(progress, source::shards)) {
             readCommands(source, shard);
+            source.ask(shard.address(), this::checkRollback);
+            if (scan) {
+                checkTracking(source, shard);
+            }
         }
         try (var open = new Resources()) {
             read(
                     scan
-                            ? ScanInput.download(source, scratch, open, progress)
+                            ? SourceScan.download(source, scratch, open, progress).inputs()
                             : ServerInput.download(source, scratch, open, progress));
         } catch (BackupException e) {
             note(e);
@@ -109,6 +118,41 @@ public final class Survey {
                         instanceof List<?> names) {
             names.forEach(name -> indexes.add(name.toString()));
         }
+    }
+
+    private Link checkRollback(Link link) throws IOException {
+        if (lacks(link, "FLUSHALL")) {
+            warnings.add(
+                    "a rollback with import --flush is not possible, because the source has no FLUSHALL; it would need a new, empty server");
+        }
+        if (lacks(link, "RESTORE") || lacks(link, Target.OF_REDIS_7)) {
+            warnings.add(
+                    "a rollback cannot bring streams or values of modules back, because the source has no RESTORE or is older than Redis 7.0");
+        }
+        return link;
+    }
+
+    private static boolean lacks(Link link, String command) throws IOException {
+        return link.attempt("COMMAND", "INFO", command) instanceof List<?> rows
+                && rows.stream().noneMatch(row -> row instanceof List<?> facts && !facts.isEmpty());
+    }
+
+    private void checkTracking(Servers source, Shard shard) throws IOException {
+        try (Link link = source.connect(shard.address())) {
+            Tracking.subscribe(link);
+        } catch (BackupException e) {
+            noTracking = "--scan cannot --follow this source: " + e.getMessage() + "; " + e.next();
+        }
+    }
+
+    /// {@return why a scan cannot follow the source's writes}
+    public Optional<String> noTracking() {
+        return Optional.ofNullable(noTracking);
+    }
+
+    /// {@return what does not stop the move, but limits a rollback}
+    public List<String> warnings() {
+        return List.copyOf(warnings);
     }
 
     private static boolean hasSearch(Servers source, Shard shard) throws IOException {

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: any.
 final class Target {
+    /// A command that came with Redis 7.0. The version in INFO can be configured.
+    static final String OF_REDIS_7 = "PEXPIRETIME";
+
     private static final int SCAN_KEYS = 1000;
 
     /// Where a command has its keys, as COMMAND INFO says.
@@ -285,8 +288,16 @@ final class Target {
         }
         for (Shard shard : shards) {
             servers.ask(shard.address(), link -> link.call("FLUSHALL", "SYNC"));
-            servers.ask(shard.address(), link -> link.call("FUNCTION", "FLUSH"));
+            servers.ask(shard.address(), Target::flushFunctions);
         }
+    }
+
+    private static Link flushFunctions(Link link) throws IOException {
+        if (link.attempt("FUNCTION", "FLUSH") instanceof Link.Refusal refusal
+                && !Probes.lacksFunctions(refusal)) {
+            throw link.error("FUNCTION FLUSH", refusal);
+        }
+        return link;
     }
 
     void requireDatabase(int database) throws IOException {

@@ -1,0 +1,202 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.load;
+
+import dev.dunlin.backup.load.FollowRules.Pace;
+import dev.dunlin.backup.load.ShardFollower.Round;
+import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.backup.run.Progress;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The steps of an import that scans a source, and copies changed keys again until the switch (ADR 107).
+///
+/// Thread: the caller's.
+final class ScanFollow {
+    private static final Duration ROUND_PERIOD = Duration.ofMillis(200);
+
+    private final ShardFollowers shards;
+    private final KeySet copied;
+    private final Load load;
+    private final Pass pass;
+    private final Progress progress;
+
+    ScanFollow(ShardFollowers shards, KeySet copied, Load load, Pass pass, Progress progress) {
+        this.shards = shards;
+        this.copied = copied;
+        this.load = load;
+        this.pass = pass;
+        this.progress = progress;
+    }
+
+    /// {@return an input for each shard, once all keys are on disk}
+    static List<Input> download(ShardFollowers shards, Progress progress) throws IOException {
+        while (shards.renew()) {
+            progress.begin(
+                    "scanning",
+                    shards.all().stream()
+                            .filter(shard -> !shard.isScanned())
+                            .mapToLong(ShardFollower::keys)
+                            .sum());
+            var _ =
+                    shards.each(shard -> {
+                        shard.download();
+                        return shard;
+                    });
+        }
+        return shards.all().stream().map(ShardFollower::downloaded).toList();
+    }
+
+    /// Writes what was downloaded, and then the changes until `end` is due. {@return whether the target equals the source}
+    Verdict run(List<Input> downloaded, Cutover end) throws IOException {
+        var phase = load.begin("writing", downloaded);
+        List<LoadedLibraries> libraries =
+                LoadedLibraries.of(
+                        shards.all().stream().map(ShardFollower::downloadedFunctions).toList());
+        Parallel.map(
+                shards.all(),
+                SourceScan.SHARDS_AT_ONCE,
+                shard -> {
+                    shard.write(pass, copied, phase);
+                    return shard;
+                });
+        keepUp(end);
+        return finish(libraries);
+    }
+
+    private void keepUp(Cutover end) throws IOException {
+        Pace told = Pace.CATCHING_UP;
+        Duration previous = Duration.ZERO;
+        long writtenNs = System.nanoTime();
+        boolean allowed = false;
+        do {
+            if (told == Pace.CATCHING_UP) {
+                progress.begin("catching up", backlog());
+                progress.detail(backlog() + " changed keys to copy");
+            }
+            List<Round> rounds = round(false);
+            load.checkEvictions(pass);
+            if (worst(rounds) == Verdict.INEXACT) {
+                writtenNs = System.nanoTime();
+            }
+            if (rounds.stream().anyMatch(Round::scanned)) {
+                told = Pace.CATCHING_UP;
+                previous = Duration.ZERO;
+                continue;
+            }
+            Duration time = longest(rounds.stream().map(Round::time));
+            Pace pace = FollowRules.pace(previous, time);
+            previous = time;
+            if (pace.compareTo(told) > 0) {
+                told = pace;
+                allowed = true;
+                end.allow();
+                progress.begin("following", 0);
+                progress.note(
+                        (pace == Pace.IN_SYNC
+                                        ? "in sync"
+                                        : "the backlog does not shrink, because keys change as fast as they are copied")
+                                + "; "
+                                + expectedPause(time)
+                                + "; to switch, stop the writers of the source, then press Ctrl-C or send SIGTERM");
+            }
+            if (told != Pace.CATCHING_UP) {
+                progress.detail(
+                        "backlog "
+                                + backlog()
+                                + " keys; "
+                                + expectedPause(time)
+                                + "; last write "
+                                + since(writtenNs).toSeconds()
+                                + " s ago");
+                Parallel.pause(ROUND_PERIOD);
+            }
+        } while (!allowed || !end.isDue(since(writtenNs)));
+    }
+
+    /// Copies the rest, and then looks for writes since its beginning. A signal may come from anywhere, so it does not prove that the
+    /// writers have stopped.
+    private Verdict finish(List<LoadedLibraries> firstLibraries) throws IOException {
+        progress.begin("copying the last changes", 0);
+        List<LoadedLibraries> libraries = firstLibraries;
+        while (true) {
+            round(true);
+            Optional<List<byte[]>> functions = shards.each(ShardFollower::functions);
+            Optional<List<Round>> last = Optional.empty();
+            if (functions.isPresent()) {
+                List<LoadedLibraries> now = LoadedLibraries.of(functions.orElseThrow());
+                replaceLibraries(libraries, now);
+                libraries = now;
+                Parallel.pause(ROUND_PERIOD);
+                last = shards.each(shard -> shard.round(pass, copied, false));
+            }
+            if (!shards.renew() && last.isPresent()) {
+                return worst(last.orElseThrow());
+            }
+        }
+    }
+
+    /// {@return a round of each shard, during which the source has kept its primaries and slots}
+    private List<Round> round(boolean all) throws IOException {
+        while (true) {
+            Optional<List<Round>> rounds = shards.each(shard -> shard.round(pass, copied, all));
+            if (!shards.renew() && rounds.isPresent()) {
+                return rounds.orElseThrow();
+            }
+        }
+    }
+
+    private void replaceLibraries(List<LoadedLibraries> before, List<LoadedLibraries> now)
+            throws IOException {
+        List<List<byte[]>> commands = LoadedLibraries.changes(before, now);
+        if (commands.isEmpty() || !pass.options().takesFunctions()) {
+            return;
+        }
+        LoadedLibraries.conflicts(
+                        shards.all().stream()
+                                .map(shard -> shard.shard().address().toString())
+                                .toList(),
+                        now)
+                .forEach(progress::note);
+        try (var out = new Pipelines(pass.target())) {
+            for (List<byte[]> command : commands) {
+                out.sendToAll(0, command);
+            }
+            out.drain();
+        }
+    }
+
+    private long backlog() {
+        return shards.all().stream().mapToLong(ShardFollower::backlog).sum();
+    }
+
+    private String expectedPause(Duration round) {
+        Duration pause =
+                FollowRules.expectedPause(
+                        round,
+                        longest(shards.all().stream().map(ShardFollower::silentKeysTime)),
+                        ROUND_PERIOD);
+        return String.format(Locale.ROOT, "expected pause %.1f s", pause.toMillis() / 1000.0);
+    }
+
+    /// {@return how long all shards take for these times, of which some pass at once}
+    private static Duration longest(Stream<Duration> times) {
+        List<Duration> all = times.toList();
+        Duration sum = all.stream().reduce(Duration.ZERO, Duration::plus);
+        return Stream.concat(all.stream(), Stream.of(sum.dividedBy(SourceScan.SHARDS_AT_ONCE)))
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+
+    private static Verdict worst(List<Round> rounds) {
+        return rounds.stream().map(Round::verdict).max(Comparator.naturalOrder()).orElseThrow();
+    }
+
+    private static Duration since(long ns) {
+        return Duration.ofNanos(System.nanoTime() - ns);
+    }
+}

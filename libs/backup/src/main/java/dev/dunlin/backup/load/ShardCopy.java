@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.load;
+
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.server.Shard;
+import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.formats.rdb.RdbRecord;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/// The copies that the target has of one source shard's keys. It deletes only keys that this import has written. Databases have the
+/// source's numbers.
+///
+/// The target has carried out everything when a method returns. So a later copy of the same slots cannot be overtaken.
+///
+/// Thread: one at a time.
+final class ShardCopy implements Closeable {
+    @FunctionalInterface
+    private interface Writes {
+        void send() throws IOException;
+    }
+
+    private final Pass pass;
+    private final KeySet copied;
+    private final Path scratch;
+    private final PayloadSpool batch;
+    private final Pipelines out;
+    private final Replay replay;
+
+    /// Those of the present batch.
+    private final Set<ByteBuffer> written = new HashSet<>();
+
+    private SilentKeys silent;
+
+    /// @param copied all keys that the import has written, of all shards
+    ShardCopy(Pass pass, Shard shard, KeySet copied, Path scratch) throws IOException {
+        this.pass = pass;
+        this.copied = copied;
+        this.scratch = scratch;
+        this.batch = new PayloadSpool(shard, scratch);
+        this.silent = new SilentKeys(scratch);
+        this.out = new Pipelines(pass.target());
+        this.replay =
+                new Replay(
+                        pass,
+                        batch,
+                        out,
+                        entry -> {
+                            remember(entry);
+                            written.add(ByteBuffer.wrap(entry.key()));
+                        });
+    }
+
+    private void remember(RdbRecord.Entry entry) throws IOException {
+        copied.add(entry.db(), entry.key());
+        if (FollowRules.changesSilently(entry.value())) {
+            silent.add(entry.key());
+        }
+    }
+
+    long silentKeys() {
+        return silent.size();
+    }
+
+    /// {@return the list so far, which the caller closes} The keys that are copied from now on make a new one.
+    SilentKeys takeSilentKeys() throws IOException {
+        SilentKeys taken = silent;
+        silent = new SilentKeys(scratch);
+        return taken;
+    }
+
+    /// Writes the result of the first scan.
+    void write(Input scanned, Progress.Phase phase) throws IOException {
+        change(() -> scanned.read(new Replay(pass, scanned, out, this::remember), phase));
+    }
+
+    /// Makes these keys what they are on the source now. {@return the size of their payloads}
+    long copy(KeyScan source, int database, List<byte[]> keys) throws IOException {
+        long bytes = batch.fill(rdb -> source.dump(database, keys, rdb));
+        written.clear();
+        change(() -> batch.read(replay, (_, _, _) -> {}));
+        // A key that has expired or is left out must not keep an earlier value either.
+        List<byte[]> gone = new ArrayList<>();
+        for (byte[] key : keys) {
+            if (!written.contains(ByteBuffer.wrap(key)) && isCopy(database, key)) {
+                gone.add(key);
+            }
+        }
+        delete(database, gone);
+        return bytes;
+    }
+
+    /// Deletes the copies of all keys that the source no longer has.
+    void deleteVanished(KeyScan source) throws IOException {
+        var sweep = new Sweep(source);
+        for (Shard shard : pass.target().shards()) {
+            if (shard.slots().intersects(batch.slots())) {
+                pass.target().forEachKey(shard, sweep);
+            }
+        }
+        sweep.finish();
+    }
+
+    private boolean isCopy(int database, byte[] key) throws IOException {
+        return batch.slots().contains(Slot.ofKey(key)) && copied.contains(database, key);
+    }
+
+    private void delete(int database, List<byte[]> keys) throws IOException {
+        change(() -> {
+            for (byte[] key : keys) {
+                replay.delete(database, key);
+            }
+        });
+        for (byte[] key : keys) {
+            copied.remove(database, key);
+        }
+    }
+
+    /// A failure of the target ends the import. Only those of the source may pass.
+    private void change(Writes writes) throws IOException {
+        try {
+            writes.send();
+            out.drain();
+        } catch (BackupException e) {
+            if (!e.mayPass()) {
+                throw e;
+            }
+            throw new BackupException(
+                    e.kind() == BackupException.Kind.LOST
+                            ? BackupException.Kind.FAILED
+                            : BackupException.Kind.PRECONDITION,
+                    String.valueOf(e.getMessage()),
+                    e.next());
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (batch;
+                out) {
+            silent.close();
+        }
+    }
+
+    private final class Sweep implements Target.KeyVisitor {
+        private final KeyScan source;
+        private final List<byte[]> keys = new ArrayList<>();
+        private int database;
+
+        Sweep(KeyScan source) {
+            this.source = source;
+        }
+
+        @Override
+        public void visit(int ofTarget, byte[] key) throws IOException {
+            Integer only = pass.options().database();
+            int ofSource = only == null ? ofTarget : only;
+            if (pass.database(ofSource) != ofTarget || !isCopy(ofSource, key)) {
+                return;
+            }
+            if (ofSource != database || keys.size() == KeyScan.BATCH_KEYS_MAX) {
+                finish();
+            }
+            database = ofSource;
+            keys.add(key);
+        }
+
+        void finish() throws IOException {
+            if (!keys.isEmpty()) {
+                delete(database, source.missing(database, keys));
+                keys.clear();
+            }
+        }
+    }
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.load;
+
+import dev.dunlin.backup.load.FollowRules.Mark;
+import dev.dunlin.backup.run.Resources;
+import dev.dunlin.backup.server.Link;
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.backup.server.Shard;
+import dev.dunlin.backup.server.Tracking;
+import dev.dunlin.base.cluster.Info;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/// The connections to one primary of a source: one announces its changes, and one reads. It is of no use once the first has broken.
+///
+/// Thread: one at a time.
+final class TrackedShard implements Closeable {
+    private final Servers source;
+    private final Shard shard;
+    private final Resources open = new Resources();
+    private final CounterReader counters = new CounterReader();
+    private final Backlog backlog;
+    private final Tracking tracking;
+    private Link link;
+    private KeyScan keys;
+
+    TrackedShard(Servers source, Shard shard, Path scratch) throws IOException {
+        this.source = source;
+        this.shard = shard;
+        try {
+            backlog =
+                    new Backlog(
+                            shard.slots(),
+                            open.add(new KeyQueue(scratch, KeyQueue.FILE_BYTES_MAX)));
+            Link announcing = open.add(source.connect(shard.address()));
+            FollowRules.requirePrimary(shard, announcing.info());
+            tracking = open.add(Tracking.start(announcing, backlog));
+            link = source.connect(shard.address());
+            keys = new KeyScan(link);
+        } catch (IOException e) {
+            open.close();
+            throw e;
+        }
+    }
+
+    Shard shard() {
+        return shard;
+    }
+
+    Backlog backlog() {
+        return backlog;
+    }
+
+    KeyScan keys() {
+        return keys;
+    }
+
+    /// {@return the primary's state} The backlog then has all changes from before the call.
+    Mark mark() throws IOException {
+        tracking.drain();
+        long before = backlog.announcements();
+        // The server may have closed an idle connection.
+        if (!link.isAlive()) {
+            link = source.connect(shard.address());
+            keys = new KeyScan(link);
+        }
+        Counters now = counters.read(link);
+        FollowRules.requirePrimary(shard, now.info());
+        String epoch = now.info().number("cluster_enabled") == 0 ? "" : epoch();
+        tracking.drain();
+        return new Mark(now, epoch, before, backlog.announcements());
+    }
+
+    private String epoch() throws IOException {
+        return Info.parse(link.call("CLUSTER", "INFO").toString())
+                .getOrDefault("cluster_my_epoch", "");
+    }
+
+    /// Returns when the backlog has all changes from before the call.
+    void drain() throws IOException {
+        tracking.drain();
+    }
+
+    @Override
+    public void close() throws IOException {
+        link.close();
+        open.close();
+    }
+}

@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.server;
+
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.formats.rdb.ValueCommands;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A connection on which a server announces the names of changed keys: CLIENT TRACKING in broadcast mode. It needs no CONFIG.
+///
+/// Thread: any. One of its own reads all the time, because the server closes a connection whose messages pile up.
+public final class Tracking implements Closeable {
+    /// The pings keep proxies from closing the connection, and make a silent server time out.
+    private static final Duration PING_PERIOD = Duration.ofSeconds(10);
+
+    /// Gets the announcements, on the reader's thread.
+    public interface Listener {
+        /// @param key one char per byte. Its database is not announced
+        void changed(String key) throws IOException;
+
+        /// One database or all were emptied.
+        void flushed();
+    }
+
+    private final Link link;
+    private final Thread pinger = Thread.ofVirtual().unstarted(this::keepAlive);
+    private long pings;
+    private long pongs;
+    private @Nullable IOException failure;
+
+    private Tracking(Link link) {
+        this.link = link;
+    }
+
+    /// Makes the server announce all later changes on this connection.
+    public static void subscribe(Link link) throws IOException {
+        Object id = require(link, "CLIENT ID", link.attempt("CLIENT", "ID"));
+        require(
+                link,
+                "CLIENT TRACKING",
+                link.attempt("CLIENT", "TRACKING", "ON", "REDIRECT", id, "BCAST"));
+        require(link, "SUBSCRIBE", link.attempt("SUBSCRIBE", "__redis__:invalidate"));
+    }
+
+    private static Object require(Link link, String command, Object reply) throws BackupException {
+        if (!(reply instanceof Link.Refusal refusal)) {
+            return reply;
+        }
+        BackupException error = link.error(command, refusal);
+        if (error.mayPass()) {
+            throw error;
+        }
+        boolean denied = error.kind() == BackupException.Kind.DENIED;
+        throw new BackupException(
+                denied ? error.kind() : BackupException.Kind.PRECONDITION,
+                "the source does not announce changed keys: " + error.getMessage(),
+                denied
+                        ? "give the user the rights +client|id +client|tracking +subscribe &__redis__:invalidate"
+                        : "stop its writers, and import with --scan alone");
+    }
+
+    /// {@return the subscription} It closes the link when it is closed.
+    public static Tracking start(Link link, Listener listener) throws IOException {
+        subscribe(link);
+        var tracking = new Tracking(link);
+        // A virtual thread would have to wait for those that copy.
+        Thread.ofPlatform().daemon().name("tracking").start(() -> tracking.read(listener));
+        tracking.pinger.start();
+        return tracking;
+    }
+
+    /// Returns when the listener has all changes from before this call.
+    ///
+    /// A server announces changes at the end of a turn of its event loop, so the first reply can overtake them.
+    public synchronized void drain() throws IOException {
+        for (int i = 0; i < 2; i++) {
+            long goal = ping();
+            while (pongs < goal && failure == null) {
+                try {
+                    wait();
+                } catch (InterruptedException _) {
+                    throw Parallel.interrupted();
+                }
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    private synchronized long ping() throws IOException {
+        if (failure != null) {
+            throw failure;
+        }
+        link.send(ValueCommands.words("PING"));
+        link.flush();
+        return ++pings;
+    }
+
+    private void keepAlive() {
+        try {
+            while (true) {
+                Parallel.pause(PING_PERIOD);
+                ping();
+            }
+        } catch (IOException e) {
+            end(e);
+        }
+    }
+
+    private void read(Listener listener) {
+        try {
+            while (true) {
+                accept(link.reply(), listener);
+            }
+        } catch (IOException e) {
+            end(e);
+        } finally {
+            end(new IOException("the announcements of " + link.address() + " cannot be read"));
+        }
+    }
+
+    private void accept(Object reply, Listener listener) throws IOException {
+        switch (reply) {
+            case Link.Refusal refusal -> throw link.error("PING", refusal);
+            case List<?> message
+                    when message.size() == 3 && message.getFirst().equals("message") -> {
+                if (message.getLast() instanceof List<?> keys && !keys.isEmpty()) {
+                    for (Object key : keys) {
+                        listener.changed(key.toString());
+                    }
+                } else {
+                    listener.flushed();
+                }
+            }
+            case List<?> pong when pong.size() == 2 && pong.getFirst().equals("pong") -> ponged();
+            default -> throw link.notRedis();
+        }
+    }
+
+    private synchronized void ponged() {
+        pongs++;
+        notifyAll();
+    }
+
+    private synchronized void end(IOException cause) {
+        if (failure == null) {
+            failure = cause;
+        }
+        link.close();
+        notifyAll();
+    }
+
+    @Override
+    public void close() {
+        link.close();
+        pinger.interrupt();
+    }
+}
