@@ -43,11 +43,11 @@
     <dunlin.commit>unknown</dunlin.commit>
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awssdk.version>2.59.7</awssdk.version>
+    <awssdk.version>2.61.7</awssdk.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <grpc.version>1.85.1</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.23.0</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <kubernetes-client.version>7.9.0</kubernetes-client.version>
     <jctools.version>4.0.7</jctools.version>
     <jedis.version>7.1.0</jedis.version>
@@ -57,11 +57,11 @@
     <re2j.version>1.8</re2j.version>
     <junit.version>6.1.3</junit.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
-    <logback.version>1.6.8</logback.version>
-    <netty.version>4.2.21.Final</netty.version>
+    <logback.version>1.6.10</logback.version>
+    <netty.version>4.2.22.Final</netty.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
 
     <!-- JVM options of tests. Most would not win back the CPU time of the optimising compiler. -->
