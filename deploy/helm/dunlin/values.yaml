@@ -335,6 +335,9 @@ service:
 sentinel:
   # -- With one shard: the port on which the pods answer as Sentinels, and that of the Service whose name ends in -sentinel.
   port: 26379
+  # -- With one shard: the port to which Sentinel clients are sent, such as 6383. It gives a pod one address in both roles, which
+  # -- StackExchange.Redis needs. With 0, they are sent to the primary port and the replica port.
+  standalonePort: 0
 
 external:
   # -- Give each pod a Service for cluster clients outside Kubernetes. They start at the Service whose name ends in -external.
@@ -404,6 +407,8 @@ networkPolicy:
   operators: []
   # -- Who may read metrics, as NetworkPolicyPeers; empty means Prometheus's pods in any namespace if there is a ServiceMonitor, else nobody.
   monitors: []
+  # -- Also admit the tunnel and the probes of Istio's ambient mode. Through the tunnel, each admitted peer reaches every port.
+  istioAmbient: false
 
 serviceAccount:
   # -- Create a service account for the nodes' pods; they get no token for it.

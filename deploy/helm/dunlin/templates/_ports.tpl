@@ -42,11 +42,22 @@
 {{- $_ := set $ports "primary" (add1 .Values.port) -}}
 {{- $_ = set $ports "replica" (add .Values.port 3) -}}
 {{- $_ = set $ports "sentinel" (include "dunlin.sentinelPort" . | int) -}}
+{{- if (.Values.sentinel).standalonePort -}}
+{{- $_ = set $ports "standalone" (int .Values.sentinel.standalonePort) -}}
+{{- end -}}
 {{- end -}}
 {{- if include "dunlin.externalType" . -}}
 {{- $_ := set $ports "external" (add .Values.port 2) -}}
 {{- end -}}
 {{- toJson $ports -}}
+{{- end -}}
+
+{{/* For the ports of a NetworkPolicy's rule: that of Istio's tunnel, through which all traffic within the mesh arrives. */}}
+{{- define "dunlin.tunnelPort" -}}
+{{- if .Values.networkPolicy.istioAmbient -}}
+- protocol: TCP
+  port: 15008
+{{- end -}}
 {{- end -}}
 
 {{/* The arguments for these ports of a pod of `shard`. */}}
@@ -148,7 +159,7 @@ spec:
 {{- $used := list (int .Values.port) (int (add .Values.port 10000)) (include "dunlin.httpPort" . | int) -}}
 {{- range $name, $port := include "dunlin.furtherPorts" . | fromJson -}}
 {{- if has (int $port) $used -}}
-{{- fail (printf "The %s port %d has another use: change port, probes.port or sentinel.port." $name (int $port)) -}}
+{{- fail (printf "The %s port %d has another use: change port, probes.port, sentinel.port or sentinel.standalonePort." $name (int $port)) -}}
 {{- end -}}
 {{- $used = append $used (int $port) -}}
 {{- end -}}

@@ -37,6 +37,7 @@ spec:
         - protocol: TCP
           port: primary
         {{- end }}
+        {{- with include "dunlin.tunnelPort" $ }}{{ . | nindent 8 }}{{ end }}
     - from:
         {{- if .Values.networkPolicy.clients }}
         {{- toYaml .Values.networkPolicy.clients | nindent 8 }}
@@ -53,7 +54,12 @@ spec:
           port: replica
         - protocol: TCP
           port: sentinel
+        {{- if (.Values.sentinel).standalonePort }}
+        - protocol: TCP
+          port: standalone
         {{- end }}
+        {{- end }}
+        {{- with include "dunlin.tunnelPort" $ }}{{ . | nindent 8 }}{{ end }}
     {{- if include "dunlin.externalType" . }}
     - ports:
         - protocol: TCP
@@ -74,6 +80,7 @@ spec:
       ports:
         - protocol: TCP
           port: http
+        {{- with include "dunlin.tunnelPort" $ }}{{ . | nindent 8 }}{{ end }}
     {{- end }}
 {{- if or (.Values.archive).enabled (.Values.standby).from }}
 ---
@@ -98,6 +105,7 @@ spec:
       ports:
         - protocol: TCP
           port: http
+        {{- with include "dunlin.tunnelPort" $ }}{{ . | nindent 8 }}{{ end }}
   {{- end }}
 {{- end }}
 {{- if .Values.controlPlane.enabled }}
@@ -127,6 +135,7 @@ spec:
         - protocol: TCP
           port: console
         {{- end }}
+        {{- with include "dunlin.tunnelPort" $ }}{{ . | nindent 8 }}{{ end }}
     {{- end }}
     {{- with $monitors }}
     - from:
@@ -134,10 +143,37 @@ spec:
       ports:
         - protocol: TCP
           port: http
+        {{- with include "dunlin.tunnelPort" $ }}{{ . | nindent 8 }}{{ end }}
     {{- end }}
   {{- else }}
   # No pod can connect; kubectl port-forward still works.
   ingress: []
   {{- end }}
+{{- end }}
+{{- if .Values.networkPolicy.istioAmbient }}
+---
+# Istio gives the kubelet's probes these addresses, so they no longer count as coming from the pod's machine.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ include "dunlin.fullname" . }}-probes
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- include "dunlin.labels" . | nindent 4 }}
+  {{- with include "dunlin.keep" . | trim }}
+  annotations:
+    {{- . | nindent 4 }}
+  {{- end }}
+spec:
+  podSelector:
+    matchLabels:
+      {{- include "dunlin.selector" . | nindent 6 }}
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - ipBlock:
+            cidr: 169.254.7.127/32
+        - ipBlock:
+            cidr: fd16:9254:7127:1337:ffff:ffff:ffff:ffff/128
 {{- end }}
 {{- end }}

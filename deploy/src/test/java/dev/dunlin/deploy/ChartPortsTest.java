@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.marcnuri.helm.DryRun;
+import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// One shard, and access from outside Kubernetes.
@@ -45,6 +48,61 @@ class ChartPortsTest {
         assertThat(oneShard(2).set("tls.enabled", true).set("tls.existingSecret", "tls").call())
                 .contains("--tls-primary-port", "--tls-replica-port", "--tls-sentinel-port")
                 .doesNotContain("--primary-port");
+    }
+
+    @Test
+    void givenAStandalonePort_whenRendered_thenOnlyThePodsOwnServicesHaveIt() {
+        HelmTemplate helm =
+                oneShard(2).set("sentinel.standalonePort", 6383).set("networkPolicy.enabled", true);
+        Chart chart = helm.render();
+
+        assertThat(arguments(chart, 0)).contains("--standalone-port 6383");
+        assertThat(chart.all(Service.class))
+                .filteredOn(service ->
+                        service.getSpec().getPorts().stream()
+                                .anyMatch(port -> port.getPort() == 6383))
+                .extracting(service -> service.getMetadata().getName())
+                .containsExactlyInAnyOrder(
+                        NAME + "-shard-0-0", NAME + "-shard-0-1", NAME + "-shard-0-2");
+        assertThat(
+                        chart.named(NetworkPolicy.class, NAME + "-nodes")
+                                .getSpec()
+                                .getIngress()
+                                .get(1)
+                                .getPorts())
+                .anyMatch(port -> "standalone".equals(port.getPort().getStrVal()));
+        assertThat(oneShard(2).call()).doesNotContain("standalone-port");
+        assertThatThrownBy(helm.set("sentinel.standalonePort", 6380)::call)
+                .hasMessageContaining("has another use");
+    }
+
+    @Test
+    void givenIstiosAmbientMode_whenRendered_thenAdmittedPeersReachItsTunnel() {
+        HelmTemplate helm =
+                Chart.helm("production.yaml")
+                        .set("networkPolicy.monitors[0].ipBlock.cidr", "192.0.2.0/24")
+                        .set("activeCheck.enabled", true);
+        assertThat(helm.call()).doesNotContain("15008");
+
+        Chart chart = helm.set("networkPolicy.istioAmbient", true).render();
+
+        for (String name : List.of("orders-nodes", "orders-control")) {
+            // A rule without peers admits everybody, who would then reach every port.
+            assertThat(chart.named(NetworkPolicy.class, name).getSpec().getIngress())
+                    .isNotEmpty()
+                    .allMatch(rule ->
+                            rule.getFrom().isEmpty()
+                                    != rule.getPorts().stream()
+                                            .anyMatch(port ->
+                                                    port.getPort().equals(new IntOrString(15008))));
+        }
+        assertThat(
+                        chart.named(NetworkPolicy.class, "orders-probes")
+                                .getSpec()
+                                .getIngress()
+                                .getFirst()
+                                .getFrom())
+                .anyMatch(peer -> peer.getIpBlock().getCidr().equals("169.254.7.127/32"));
     }
 
     @Test

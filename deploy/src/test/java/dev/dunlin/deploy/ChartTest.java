@@ -318,6 +318,7 @@ class ChartTest {
                         Words.of(
                                 "probes.port probes.readinessPeriodSeconds auth tls metrics logFormat userId backup"
                                         + " persistence.initialSize controlPlane.podManagementPolicy networkPolicy.monitors controlPlane.tokensSecret"
+                                        + " networkPolicy.istioAmbient sentinel.standalonePort"
                                         + " controlPlane.tokensKey console memory.directMiB controlPlane.kubernetes controlPlane.serviceAccountName"))) {
             reused.set(added, "null");
         }
