@@ -52,7 +52,7 @@ class ImportScanFollowTest {
                         .lines()
                         .filter(line ->
                                 line.matches("(?!.*(FLUSHALL|EVAL|FUNCTION))[A-Z.]+ .*; .*"))
-                        // The manual lists it: it changes only an encoding, and is not announced.
+                        // It repeats the scan, which would make up for missing announcements.
                         .map(line -> line.replace("; PFDEBUG TODENSE a", ""))
                         .map(line -> List.of(line.split("; ", -1)))
                         .toList();
@@ -155,7 +155,7 @@ class ImportScanFollowTest {
                     () -> target.contents(pattern, false).equals(source.contents(pattern, false)));
         } catch (AssertionError e) {
             assertThat(target.contents(pattern, false))
-                    .as(importer.output())
+                    .as(e.getMessage())
                     .isEqualTo(source.contents(pattern, false));
             throw e;
         }
@@ -181,6 +181,10 @@ class ImportScanFollowTest {
         }
         server.run("XREADGROUP GROUP g c STREAMS old >", "XACK old g 1", "FUNCTION DELETE first");
         source.ask("FUNCTION", "LOAD", library("second", "moves"));
+        importer.await(
+                "a comparison before the switch would find the group equal",
+                () -> target.contents("old", true).equals(source.contents("old", true)));
+        server.run("XACK old g 2");
         source.ask("EVAL", "redis.call('SET', 'script', 1) redis.call('DEL', 'n2')", 0);
 
         requireExact(source, importer);
@@ -265,6 +269,8 @@ class ImportScanFollowTest {
         for (String step :
                 List.of(
                         "SELECT 1; SET own theirs; DEL own; SELECT 0; MOVE ka 1; COPY kb kcopy DB 1",
+                        "PFADD kcount a",
+                        "PFDEBUG TODENSE kcount",
                         "SWAPDB 0 1",
                         "FLUSHDB",
                         "MULTI; CLIENT KILL USER reader; SELECT 1; DEL kc; SET knew 1; SELECT 0; EXEC")) {
@@ -275,12 +281,13 @@ class ImportScanFollowTest {
                 awaitEqual(source, importer, "k*");
             }
         }
-        assertThat(importer.output()).contains("were swapped", "was flushed", "the connection to");
+        assertThat(importer.output())
+                .contains("PFDEBUG", "were swapped", "was flushed", "the connection to");
         server.run("MULTI", "CLIENT KILL USER reader", "FLUSHALL", "EXEC");
 
-        assertThat(importer.ending(4)).contains("with 0 of 4 keys").doesNotContain("can switch");
+        assertThat(importer.ending(4)).contains("with 0 of 5 keys").doesNotContain("can switch");
         assertThat(target.contents("*", true)).containsOnlyKeys("own");
         target.each("SELECT", "1");
-        assertThat(target.contents("*", true)).containsOnlyKeys("kb", "kd", "ke", "knew");
+        assertThat(target.contents("*", true)).containsOnlyKeys("kb", "kcount", "kd", "ke", "knew");
     }
 }

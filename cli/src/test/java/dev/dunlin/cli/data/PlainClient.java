@@ -75,8 +75,9 @@ final class PlainClient implements Closeable {
             case "array" -> parts.put(ask("ARNEXT", key), ask("ARGETRANGE", key, 0, 30));
             case "set" -> split(ask("SMEMBERS", key)).forEach(member -> parts.put(member, ""));
             case "zset" -> {
-                for (String member : split(ask("ZRANGE", key, 0, -1))) {
-                    parts.put(member, "" + Double.parseDouble(ask("ZSCORE", key, member)));
+                List<String> pairs = split(ask("ZRANGE", key, 0, -1, "WITHSCORES"));
+                for (int i = 0; i < pairs.size(); i += 2) {
+                    parts.put(pairs.get(i), "" + Double.parseDouble(pairs.get(i + 1)));
                 }
             }
             case "hash" -> {
@@ -89,10 +90,11 @@ final class PlainClient implements Closeable {
             }
             case "vectorset" -> {
                 for (String element : split(ask("VRANGE", key, "-", "+"))) {
+                    // An import may have removed the element meanwhile.
+                    List<String> raw = split(ask("VEMB", key, element, "RAW"));
                     parts.put(
                             element,
-                            ask("VGETATTR", key, element)
-                                    + split(ask("VEMB", key, element, "RAW")).get(1));
+                            ask("VGETATTR", key, element) + (raw.size() > 1 ? raw.get(1) : ""));
                 }
             }
             case "stream" -> {

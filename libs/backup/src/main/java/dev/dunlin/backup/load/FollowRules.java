@@ -19,6 +19,17 @@ final class FollowRules {
     private static final Duration REPEAT_PAUSE = Duration.ofMillis(250);
     private static final Duration REPEAT_PAUSE_MAX = Duration.ofSeconds(30);
     private static final Duration IN_SYNC_ROUND_MAX = Duration.ofSeconds(1);
+    private static final Duration REFRESH_PAUSE_MIN = Duration.ofSeconds(2);
+
+    /// So copying the silent keys takes at most 2% of the source's time.
+    private static final int REFRESH_PAUSE_FACTOR = 50;
+
+    /// One copy of all silent keys of a shard.
+    ///
+    /// @param listed how many there were afterwards
+    record Refresh(long listed, Duration time) {
+        static final Refresh NONE = new Refresh(0, Duration.ZERO);
+    }
 
     /// A primary at one moment.
     ///
@@ -61,6 +72,9 @@ final class FollowRules {
     static Optional<String> gap(Mark before, Mark after) {
         if (!after.epoch.equals(before.epoch)) {
             return Optional.of("its config epoch has changed");
+        }
+        if (after.counters.calls("pfdebug") > before.counters.calls("pfdebug")) {
+            return Optional.of("PFDEBUG may have changed the encoding of a key");
         }
         if (!maySwap(after) || after.counters.commands().isEmpty()) {
             return Optional.empty();
@@ -153,13 +167,18 @@ final class FollowRules {
         return previous.isZero() || round.compareTo(previous) < 0 ? Pace.CATCHING_UP : Pace.BEHIND;
     }
 
-    /// {@return whether to copy the silent keys now} That measures how long it takes, and drops the names of deleted ones.
-    static boolean refreshesSilentKeys(long listed, long listedAtLastRefresh) {
-        return listed > 2 * listedAtLastRefresh;
+    /// {@return whether to copy the silent keys now} That measures how long it takes, drops the names of deleted ones, and lets a
+    /// comparison find them equal.
+    static boolean refreshesSilentKeys(long listed, Refresh last, Duration since) {
+        return listed > 2 * last.listed
+                || (since.compareTo(REFRESH_PAUSE_MIN) >= 0
+                        && since.compareTo(last.time.multipliedBy(REFRESH_PAUSE_FACTOR)) >= 0);
     }
 
-    /// {@return how long writers would have to pause} The present round ends, and two more follow with a wait before each.
-    static Duration expectedPause(Duration round, Duration silentKeys, Duration wait) {
-        return round.plus(wait).multipliedBy(2).plus(silentKeys);
+    /// {@return how long writers would have to pause} The present round ends, and two more follow.
+    ///
+    /// @param waits before these rounds, together
+    static Duration expectedPause(Duration round, Duration silentKeys, Duration waits) {
+        return round.multipliedBy(2).plus(waits).plus(silentKeys);
     }
 }

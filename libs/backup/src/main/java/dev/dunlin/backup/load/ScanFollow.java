@@ -19,6 +19,9 @@ import java.util.stream.Stream;
 final class ScanFollow {
     private static final Duration ROUND_PERIOD = Duration.ofMillis(200);
 
+    /// So long, the source must have no write at the end. A slower writer is not noticed.
+    private static final Duration QUIET_TIME = Duration.ofSeconds(1);
+
     private final ShardFollowers shards;
     private final KeySet copied;
     private final Load load;
@@ -131,7 +134,7 @@ final class ScanFollow {
                 List<LoadedLibraries> now = LoadedLibraries.of(functions.orElseThrow());
                 replaceLibraries(libraries, now);
                 libraries = now;
-                Parallel.pause(ROUND_PERIOD);
+                Parallel.pause(QUIET_TIME);
                 last = shards.each(shard -> shard.round(pass, copied, false));
             }
             if (!shards.renew() && last.isPresent()) {
@@ -179,7 +182,7 @@ final class ScanFollow {
                 FollowRules.expectedPause(
                         round,
                         longest(shards.all().stream().map(ShardFollower::silentKeysTime)),
-                        ROUND_PERIOD);
+                        ROUND_PERIOD.plus(QUIET_TIME));
         return String.format(Locale.ROOT, "expected pause %.1f s", pause.toMillis() / 1000.0);
     }
 

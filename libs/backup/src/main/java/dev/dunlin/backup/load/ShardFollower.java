@@ -4,6 +4,7 @@ package dev.dunlin.backup.load;
 import static java.util.Objects.requireNonNull;
 
 import dev.dunlin.backup.load.FollowRules.Mark;
+import dev.dunlin.backup.load.FollowRules.Refresh;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
@@ -42,8 +43,8 @@ final class ShardFollower implements Closeable {
     private @Nullable ShardCopy copy;
     private byte[] downloadedFunctions = {};
     private boolean scanned;
-    private long silentKeysAtRefresh;
-    private Duration silentKeysTime = Duration.ZERO;
+    private Refresh refresh = Refresh.NONE;
+    private long refreshedNs = System.nanoTime();
 
     ShardFollower(Servers servers, Shard shard, Path scratch, Progress progress)
             throws IOException {
@@ -77,7 +78,7 @@ final class ShardFollower implements Closeable {
 
     /// {@return how long its silent keys took when they were last copied}
     Duration silentKeysTime() {
-        return silentKeysTime;
+        return refresh.time();
     }
 
     /// Makes the first scan, to disk, unless it has been made.
@@ -139,7 +140,9 @@ final class ShardFollower implements Closeable {
         long beganNs = System.nanoTime();
         copyAll(pass, target, changed, source.backlog()::take);
         var round = new Round(FollowRules.verdict(before, mark), false, since(beganNs));
-        if (all || FollowRules.refreshesSilentKeys(target.silentKeys(), silentKeysAtRefresh)) {
+        if (all
+                || FollowRules.refreshesSilentKeys(
+                        target.silentKeys(), refresh, since(refreshedNs))) {
             copySilentKeys(pass, target);
         }
         return round;
@@ -155,7 +158,7 @@ final class ShardFollower implements Closeable {
     private void scan(Pass pass, ShardCopy target) throws IOException {
         beginScan();
         target.takeSilentKeys().close();
-        silentKeysAtRefresh = 0;
+        refresh = Refresh.NONE;
         target.deleteVanished(source.keys());
         Progress.Phase phase = progress.begin("scanning " + shard().address(), keys());
         for (int database : taken(pass)) {
@@ -175,8 +178,8 @@ final class ShardFollower implements Closeable {
         try (SilentKeys keys = target.takeSilentKeys()) {
             copyAll(pass, target, keys.size(), keys::take);
         }
-        silentKeysAtRefresh = target.silentKeys();
-        silentKeysTime = since(beganNs);
+        refresh = new Refresh(target.silentKeys(), since(beganNs));
+        refreshedNs = System.nanoTime();
     }
 
     /// @param names gives at most so many

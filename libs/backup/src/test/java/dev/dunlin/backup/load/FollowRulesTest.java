@@ -72,6 +72,7 @@ class FollowRulesTest {
         "'', '', swapdb swapdb info info, swapped",
         "'', '', swapdb info, reset",
         "7, 7, info, none",
+        "7, 7, info pfdebug, PFDEBUG",
         "7, 8, swapdb info info, epoch"
     })
     void givenTwoMarks_whenKeysMayHaveChangedUnannounced_thenThereIsAGap(
@@ -133,6 +134,22 @@ class FollowRulesTest {
             int previous, int round, Pace pace) {
         assertThat(FollowRules.pace(Duration.ofSeconds(previous), Duration.ofSeconds(round)))
                 .isEqualTo(pace);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "10, 1, 1, false",
+        "10, 1, 2, true",
+        "10, 1000, 49, false",
+        "10, 1000, 50, true",
+        "21, 1000, 0, true"
+    })
+    void givenTenSilentKeys_whenCopyingThemIsSlow_thenItIsRareUnlessTheyHaveDoubled(
+            int listed, int tookMs, int sinceSeconds, boolean refreshes) {
+        var last = new FollowRules.Refresh(10, Duration.ofMillis(tookMs));
+
+        assertThat(FollowRules.refreshesSilentKeys(listed, last, Duration.ofSeconds(sinceSeconds)))
+                .isEqualTo(refreshes);
     }
 
     /// The servers of the tests have no modules. RedisBloom 8.8 does not announce CMS.INCRBY.
