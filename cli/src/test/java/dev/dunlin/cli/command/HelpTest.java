@@ -162,6 +162,14 @@ class HelpTest {
     }
 
     @Test
+    void givenAPasswordInSet_whenRun_thenTheNextStepSetsThatPassword() {
+        assertThat(mistake("up", "--set", "requirepass=secret")).contains("--password-file");
+        assertThat(mistake("up", "--set", "sentinel-password=secret"))
+                .contains("--set include=", "sentinel-password PASSWORD")
+                .doesNotContain("secret");
+    }
+
+    @Test
     void givenATypingMistake_whenRun_thenTheRightWordIsSuggested() {
         assertThat(mistake("stauts")).contains("command stauts").contains("did you mean: status");
         assertThat(mistake("down", "--wpe")).contains("did you mean: --wipe");

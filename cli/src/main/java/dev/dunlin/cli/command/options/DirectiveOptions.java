@@ -68,7 +68,10 @@ public final class DirectiveOptions {
         if (name.matches(".*pass|.*password|masterauth|primaryauth|user")) {
             throw CliException.usage(
                     "--set takes no passwords, because every user of this machine can read command lines",
-                    "clusterctl up --password-file FILE, or --set aclfile=/PATH/FILE");
+                    name.matches("requirepass|masterauth|primaryauth|user")
+                            ? "clusterctl up --password-file FILE, or --set aclfile=/PATH/FILE"
+                            : "clusterctl up --set include=/PATH/FILE, with the line \"%s PASSWORD\" in that file"
+                                    .formatted(name));
         }
         return name;
     }
