@@ -151,8 +151,12 @@ final class CompareCommand implements Callable<Integer> {
     }
 
     private Results.Result compare(CompareOptions options, DataRun run) throws IOException {
-        Servers copy = cluster.servers(session, run);
-        Servers from = source.isGiven() ? source.servers(session, cluster, sourceName, run) : null;
+        Servers copy = run.open().add(cluster.servers(session, run).impatient());
+        Servers from =
+                source.isGiven()
+                        ? run.open()
+                                .add(source.servers(session, cluster, sourceName, run).impatient())
+                        : null;
         Report report = new Comparison(from, copy, options, run.progress()).run();
         verdict =
                 switch (report.verdict()) {

@@ -377,6 +377,14 @@ class CompareTest {
     }
 
     @Test
+    void givenAPatternThatMatchesNothing_whenCompared_thenThereIsAWarning() throws IOException {
+        single.run("SET a 1");
+
+        assertThat(compare(0, single, cluster, "--match", "b*").at("/warnings/0").asText())
+                .contains("no key", "--match");
+    }
+
+    @Test
     void givenNoSecondCopy_whenCompared_thenItIsRefused() {
         assertThat(cluster.clusterctl(4, "compare")).contains("has no replica");
         assertThat(cluster.clusterctl(2, "compare", "--from", "127.0.0.1:" + cluster.port(1)))

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// `import --scan --follow` logs in with the rights that the manual lists, so it has no PSYNC, CONFIG or DEBUG.
 @SuppressWarnings("NullAway.Init")
@@ -289,5 +290,54 @@ class ImportScanFollowTest {
         assertThat(target.contents("*", true)).containsOnlyKeys("own");
         target.each("SELECT", "1");
         assertThat(target.contents("*", true)).containsOnlyKeys("kb", "kcount", "kd", "ke", "knew");
+    }
+
+    @Test
+    void givenASourceThatRestartsEmpty_whenOtherKeysFillIt_thenTheCopiesStay() throws Exception {
+        TestServers server = open.add(TestServers.ofRedis(temp, 1));
+        server.run(READER, "MSET ka 1 kb 2 kc 3");
+        Background importer = follow(server);
+
+        // To a client, this is a restart without data, and a writer that is back first.
+        server.run(
+                "MULTI",
+                "CLIENT KILL USER reader",
+                "DEBUG CHANGE-REPL-ID",
+                "FLUSHALL",
+                "MSET ka 4 new1 5 new2 6",
+                "EXEC");
+
+        assertThat(importer.ending(4)).contains("with 1 of the 3 copied keys");
+        assertThat(target.contents("*", true)).containsOnlyKeys("ka", "kb", "kc");
+        assertThat(target.ask("GET", "ka")).isEqualTo("1");
+    }
+
+    @Test
+    void givenASourceThatFallsSilent_whenTheImportWaits_thenItSaysSoAndGoesOn() throws Exception {
+        TestServers server = open.add(TestServers.ofRedis(temp, 1));
+        server.run(READER, "SET a 1");
+        Background importer = follow(server, "--wait", 120);
+
+        server.signal("STOP");
+        importer.awaitOutput("waiting for " + server.address());
+        server.signal("CONT");
+
+        requireExact(open.add(new PlainClient(server.port(0))), importer);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"import --follow", "import --follow --scan"})
+    void givenAnotherClientThatFlushesTheTarget_whenTheImportEnds_thenItFails(String command)
+            throws Exception {
+        TestServers server = open.add(TestServers.ofRedis(temp, 1));
+        server.run("MSET a 1 b 2");
+        Background importer =
+                open.add(servers.start(Words.of(command), "--from", server.address()))
+                        .awaitOutput("in sync");
+
+        servers.each("FLUSHALL");
+        server.run("SET c 3");
+
+        assertThat(importer.ending(4)).contains("sent FLUSHALL").doesNotContain("can switch");
     }
 }

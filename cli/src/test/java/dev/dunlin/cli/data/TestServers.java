@@ -167,6 +167,11 @@ final class TestServers implements Closeable {
         clients.clear();
     }
 
+    /// Sends a signal, such as STOP, to a cluster of one node.
+    void signal(String name) throws IOException {
+        Programs.run("kill", "-" + name, processes.getLast().pid());
+    }
+
     /// Starts it again, and waits until it serves.
     void restart() throws Exception {
         launch();

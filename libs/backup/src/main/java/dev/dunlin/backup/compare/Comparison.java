@@ -48,7 +48,7 @@ public final class Comparison {
     public Report run() throws IOException {
         // A seed may be the node that fails.
         for (Servers servers : List.of(copy, source)) {
-            servers.knownNodes(servers.withRetries(progress, servers::members));
+            servers.withRetries(progress, servers::learnMembers);
         }
         List<CopyPair> pairs = pairs();
         requireReplica(pairs);
@@ -61,6 +61,9 @@ public final class Comparison {
                 pairs = afterScan(task.get(), pass, pairs);
                 task = coverage.next(pairs);
             }
+        }
+        if (keys == 0 && !findings.isFull()) {
+            warn("no key of the source was compared; check the addresses, --match and --database");
         }
         return new Report(
                 keys,

@@ -53,7 +53,8 @@ final class CopyPairs {
 
     private static List<CopyPair> ofReplicas(Servers servers) throws IOException {
         List<CopyPair> pairs = new ArrayList<>();
-        for (Shard primary : servers.shards()) {
+        List<Shard> primaries = servers.shards();
+        for (Shard primary : primaries) {
             ServerInfo info = servers.info(primary);
             List<CopyPair> found =
                     info.number("cluster_enabled") == 0
@@ -66,7 +67,31 @@ final class CopyPairs {
                 pairs.add(without(primary, primary.address() + " has no replica"));
             }
         }
+        Shard first = primaries.getFirst();
+        if (servers.info(first).number("cluster_enabled") != 0) {
+            pairs.addAll(
+                    ofFormerMembers(
+                            primaries, new Topology(servers.ask(first.address(), Servers::nodes))));
+        }
         return pairs;
+    }
+
+    /// A primary that was replaced after a failure belongs to no shard until it returns, and neither do its failed replicas.
+    static List<CopyPair> ofFormerMembers(List<Shard> primaries, Topology topology) {
+        return topology.nodes().stream()
+                .filter(node -> !node.isUsable() && !node.flags().isHandshake())
+                .filter(node ->
+                        topology.node(node.primary() == null ? node.id() : node.primary())
+                                .filter(owner -> !owner.slots().isEmpty())
+                                .isEmpty())
+                .map(node ->
+                        new CopyPair(
+                                node.name(),
+                                SlotSet.ALL,
+                                primaries,
+                                List.of(),
+                                node.name() + " is down, and may have a copy of some of them"))
+                .toList();
     }
 
     private static List<CopyPair> ofServer(Shard primary, ServerInfo info) {

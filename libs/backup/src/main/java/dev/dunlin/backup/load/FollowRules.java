@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /// The decisions of an import that follows a source by tracking (ADR 107).
 final class FollowRules {
@@ -120,18 +122,35 @@ final class FollowRules {
                             : gone.getOrDefault(same.getFirst(), 0L);
             long now = same.isEmpty() ? keysOfChanged(come, gone) : come.getOrDefault(shard, 0L);
             if (2 * now < before) {
-                throw new BackupException(
-                        BackupException.Kind.PRECONDITION,
-                        "the source has come back at "
-                                + shard.address()
-                                + " with "
-                                + now
-                                + " of "
-                                + before
-                                + " keys, so it may have lost its data",
-                        "back up the target, which keeps its copies; if the source is right, import again with --flush");
+                throw lostData(shard, now + " of " + before + " keys");
             }
         }
+    }
+
+    /// {@return whether a primary continues a replication stream that was followed} If not, it may have restarted empty, and new keys
+    /// can hide that from [#requireData].
+    static boolean continues(Set<String> replicationIds, ServerInfo primary) {
+        return Stream.of("master_replid", "master_replid2")
+                .map(primary::text)
+                .anyMatch(id -> !id.isEmpty() && replicationIds.contains(id));
+    }
+
+    /// Throws if a primary lacks most of the keys that the target has copies of.
+    static void requireCopiedKeys(Shard shard, long copies, long vanished) throws BackupException {
+        if (2 * vanished > copies) {
+            throw lostData(shard, (copies - vanished) + " of the " + copies + " copied keys");
+        }
+    }
+
+    private static BackupException lostData(Shard shard, String keys) {
+        return new BackupException(
+                BackupException.Kind.PRECONDITION,
+                "the source has come back at "
+                        + shard.address()
+                        + " with "
+                        + keys
+                        + ", so it may have lost its data",
+                "back up the target, which keeps its copies; if the source is right, import again with --flush");
     }
 
     private static long keysOfChanged(Map<Shard, Long> shards, Map<Shard, Long> others) {

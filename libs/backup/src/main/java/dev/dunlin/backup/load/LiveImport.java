@@ -79,7 +79,8 @@ public final class LiveImport {
         requireApart(target);
         Pass pass;
         Verdict verdict;
-        try (var shards = new ShardFollowers(source, scratch, progress);
+        try (Servers impatient = source.impatient();
+                var shards = new ShardFollowers(impatient, scratch, progress);
                 var copied = new KeySet(scratch)) {
             List<Input> inputs = ScanFollow.download(shards, progress);
             pass = load.prepareForCopies(load.check(target, inputs, approval).approved());
@@ -95,7 +96,7 @@ public final class LiveImport {
     public LoadCounts follow(Cutover end) throws IOException {
         Target target = load.target();
         requireApart(target);
-        source.knownNodes(source.members());
+        source.learnMembers();
         Pass pass;
         boolean atRest;
         Instant began = Instant.now();
@@ -181,7 +182,7 @@ public final class LiveImport {
         Duration delay;
         do {
             delay = catchUp(inputs);
-            load.checkEvictions(pass);
+            load.requireKept(pass);
         } while (delay.compareTo(IN_SYNC_DELAY_MAX) > 0);
         progress.begin("following", 0);
         end.allow();
@@ -195,7 +196,7 @@ public final class LiveImport {
             delay = catchUp(inputs);
             expiry.advance(asked);
             if (tally.commands().sum() != commands) {
-                load.checkEvictions(pass);
+                load.requireKept(pass);
                 commands = tally.commands().sum();
                 writtenNs = System.nanoTime();
             }

@@ -46,6 +46,7 @@ public final class Load {
     private final Progress progress;
     private State state = State.UNCHANGED;
     private long evictedBefore;
+    private long flushesBefore;
     private boolean fullCache;
     private boolean overfills;
 
@@ -421,6 +422,7 @@ public final class Load {
         if (options.existing() == LoadOptions.Existing.FLUSH) {
             target.flush();
         }
+        flushesBefore = Flushes.count(target);
         return new Pass(
                 target,
                 options,
@@ -437,7 +439,7 @@ public final class Load {
     /// Throws if the target may have lost what it has acknowledged.
     void confirm(Pass pass) throws IOException {
         servers.requireUnchanged(pass.target().shards());
-        checkEvictions(pass);
+        requireKept(pass);
         for (Shard shard : pass.target().shards()) {
             NodeMemory memory = NodeMemory.of(servers.info(shard).fields());
             if (!fullCache && memory.evicts() && memory.usedBytes() > memory.limitBytes()) {
@@ -451,7 +453,15 @@ public final class Load {
         state = State.TIMES_HELD;
     }
 
-    void checkEvictions(Pass pass) throws IOException {
+    /// Throws if the target has evicted keys, or another client has flushed it.
+    void requireKept(Pass pass) throws IOException {
+        // A logged command is counted before it is sent, so the target is asked first.
+        if (Flushes.count(pass.target()) > flushesBefore && pass.tally().mayFlush().sum() == 0) {
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    "another client has sent FLUSHALL, FLUSHDB or SWAPDB to the target",
+                    "keep other clients away from the target, and repeat this command with --flush");
+        }
         long evicted = evicted(pass.target()) - evictedBefore;
         if (evicted > (fullCache ? pass.tally().keys().sum() / EVICTED_PART_MAX : 0)) {
             throw new BackupException(

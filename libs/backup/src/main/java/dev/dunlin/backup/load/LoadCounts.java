@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 /// @param keys of snapshots, without those that were left out
 /// @param commands of append-only files and running servers
 /// @param ofClients those commands that no expiry can have caused
+/// @param mayFlush those commands that may empty or swap a database
 /// @param expired keys that were left out because they had expired
 /// @param skipped keys and commands that the options leave out
 /// @param kept keys that were left out because the target has them
@@ -20,6 +21,7 @@ public record LoadCounts(
         LongAdder keys,
         LongAdder commands,
         LongAdder ofClients,
+        LongAdder mayFlush,
         LongAdder expired,
         LongAdder skipped,
         LongAdder kept,
@@ -34,6 +36,7 @@ public record LoadCounts(
 
     LoadCounts(Consumer<String> onOmission, Consumer<Repair> onRepair) {
         this(
+                new LongAdder(),
                 new LongAdder(),
                 new LongAdder(),
                 new LongAdder(),

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread: that of its input.
 public final class LogReplay {
     private static final Set<String> SENT_BY_EXPIRY = Set.of("DEL", "UNLINK", "HDEL");
+    private static final Set<String> SCRIPTS = Set.of("EVAL", "EVALSHA", "FCALL");
 
     private static final String SNAPSHOT_INSTEAD =
             "import a snapshot instead: an RDB file, the append-only file right after BGREWRITEAOF with 'aof-use-rdb-preamble yes', or --from without --follow";
@@ -142,6 +143,9 @@ public final class LogReplay {
         }
         if (pass.options().database() != null && crossesDatabases(name, command)) {
             throw refused(command, "involves another database than that of --database");
+        }
+        if (Flushes.COMMANDS.contains(name) || SCRIPTS.contains(name)) {
+            pass.tally().mayFlush().increment();
         }
         LoggedCommand meaning = LoggedCommand.of(name, command);
         switch (meaning) {

@@ -82,7 +82,7 @@ final class ScanFollow {
                 progress.detail(backlog() + " changed keys to copy");
             }
             List<Round> rounds = round(false);
-            load.checkEvictions(pass);
+            load.requireKept(pass);
             if (worst(rounds) == Verdict.INEXACT) {
                 writtenNs = System.nanoTime();
             }

@@ -97,15 +97,25 @@ final class ShardCopy implements Closeable {
         return bytes;
     }
 
-    /// Deletes the copies of all keys that the source no longer has.
-    void deleteVanished(KeyScan source) throws IOException {
-        var sweep = new Sweep(source);
+    /// How many copies the target has, and how many of their keys the source no longer has.
+    record Swept(long copies, long vanished) {}
+
+    Swept countVanished(KeyScan source) throws IOException {
+        return sweep(new Sweep(source, false));
+    }
+
+    Swept deleteVanished(KeyScan source) throws IOException {
+        return sweep(new Sweep(source, true));
+    }
+
+    private Swept sweep(Sweep sweep) throws IOException {
         for (Shard shard : pass.target().shards()) {
             if (shard.slots().intersects(batch.slots())) {
                 pass.target().forEachKey(shard, sweep);
             }
         }
         sweep.finish();
+        return new Swept(sweep.copies, sweep.vanished);
     }
 
     private boolean isCopy(int database, byte[] key) throws IOException {
@@ -152,10 +162,14 @@ final class ShardCopy implements Closeable {
     private final class Sweep implements Target.KeyVisitor {
         private final KeyScan source;
         private final List<byte[]> keys = new ArrayList<>();
+        private final boolean deletes;
         private int database;
+        private long copies;
+        private long vanished;
 
-        Sweep(KeyScan source) {
+        Sweep(KeyScan source, boolean deletes) {
             this.source = source;
+            this.deletes = deletes;
         }
 
         @Override
@@ -174,7 +188,12 @@ final class ShardCopy implements Closeable {
 
         void finish() throws IOException {
             if (!keys.isEmpty()) {
-                delete(database, source.missing(database, keys));
+                List<byte[]> missing = source.missing(database, keys);
+                copies += keys.size();
+                vanished += missing.size();
+                if (deletes) {
+                    delete(database, missing);
+                }
                 keys.clear();
             }
         }

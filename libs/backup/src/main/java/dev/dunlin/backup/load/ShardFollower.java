@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,7 @@ final class ShardFollower implements Closeable {
     private final TrackedShard source;
     private final Path scratch;
     private final Progress progress;
+    private final boolean continues;
 
     /// Those in which the target may have copies. An announcement does not name its database.
     private final SortedSet<Integer> databases = new TreeSet<>();
@@ -46,9 +48,11 @@ final class ShardFollower implements Closeable {
     private Refresh refresh = Refresh.NONE;
     private long refreshedNs = System.nanoTime();
 
-    ShardFollower(Servers servers, Shard shard, Path scratch, Progress progress)
+    /// @param followedIds the replication ids of the primaries whose keys were copied before
+    ShardFollower(
+            Servers servers, Shard shard, Set<String> followedIds, Path scratch, Progress progress)
             throws IOException {
-        this.source = open.add(new TrackedShard(servers, shard, scratch));
+        this.source = open.add(new TrackedShard(servers, shard, scratch, progress));
         this.scratch = scratch;
         this.progress = progress;
         try {
@@ -57,6 +61,7 @@ final class ShardFollower implements Closeable {
             open.close();
             throw e;
         }
+        this.continues = FollowRules.continues(followedIds, mark.counters().info());
     }
 
     Shard shard() {
@@ -66,6 +71,10 @@ final class ShardFollower implements Closeable {
     /// {@return how many keys the primary had when it was last asked}
     long keys() {
         return mark.counters().info().keys();
+    }
+
+    String replicationId() {
+        return mark.counters().info().text("master_replid");
     }
 
     boolean isScanned() {
@@ -159,7 +168,18 @@ final class ShardFollower implements Closeable {
         beginScan();
         target.takeSilentKeys().close();
         refresh = Refresh.NONE;
-        target.deleteVanished(source.keys());
+        if (!scanned && !continues) {
+            ShardCopy.Swept found = target.countVanished(source.keys());
+            FollowRules.requireCopiedKeys(shard(), found.copies(), found.vanished());
+        }
+        long deleted = target.deleteVanished(source.keys()).vanished();
+        if (deleted > 0) {
+            progress.note(
+                    "deleted the copies of keys that "
+                            + shard().address()
+                            + " no longer has: "
+                            + deleted);
+        }
         Progress.Phase phase = progress.begin("scanning " + shard().address(), keys());
         for (int database : taken(pass)) {
             source.keys()

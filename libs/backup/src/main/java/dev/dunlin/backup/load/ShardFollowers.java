@@ -12,10 +12,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// A [ShardFollower] for each primary of a source. They are replaced only while none works, so no slot ever has two.
@@ -26,6 +28,7 @@ final class ShardFollowers implements Closeable {
     private final Path scratch;
     private final Progress progress;
     private final Map<ShardFollower, BackupException> failed = new ConcurrentHashMap<>();
+    private final Set<String> followedIds = new HashSet<>();
     private List<ShardFollower> followers = List.of();
     private int repeats;
 
@@ -108,7 +111,10 @@ final class ShardFollowers implements Closeable {
             return false;
         }
         BackupException cause = cause();
-        source.knownNodes(source.members());
+        source.learnMembers();
+        followers.stream()
+                .filter(ShardFollower::isScanned)
+                .forEach(each -> followedIds.add(each.replicationId()));
         next.addAll(open(lacking, gone));
         followers = List.copyOf(next);
         failed.clear();
@@ -117,8 +123,19 @@ final class ShardFollowers implements Closeable {
             repeats++;
             lacking.forEach(shard ->
                     progress.note("scanning " + shard.address() + " again: " + cause.getMessage()));
+            lacking.stream()
+                    .filter(shard -> gone.stream().anyMatch(old -> replaces(shard, old.shard())))
+                    .forEach(shard ->
+                            progress.note(
+                                    "warning: "
+                                            + shard.address()
+                                            + " has restarted or was replaced; the target gets its data, even if that is older"));
         }
         return true;
+    }
+
+    private static boolean replaces(Shard shard, Shard old) {
+        return shard.address().equals(old.address()) && !shard.runId().equals(old.runId());
     }
 
     private List<ShardFollower> open(List<Shard> shards, List<ShardFollower> replaced)
@@ -126,7 +143,7 @@ final class ShardFollowers implements Closeable {
         List<ShardFollower> opened = new ArrayList<>();
         try {
             for (Shard shard : shards) {
-                opened.add(new ShardFollower(source, shard, scratch, progress));
+                opened.add(new ShardFollower(source, shard, followedIds, scratch, progress));
             }
             FollowRules.requireData(keys(replaced), keys(opened));
             return opened;

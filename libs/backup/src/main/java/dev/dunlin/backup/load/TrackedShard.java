@@ -2,6 +2,7 @@
 package dev.dunlin.backup.load;
 
 import dev.dunlin.backup.load.FollowRules.Mark;
+import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
@@ -25,7 +26,7 @@ final class TrackedShard implements Closeable {
     private Link link;
     private KeyScan keys;
 
-    TrackedShard(Servers source, Shard shard, Path scratch) throws IOException {
+    TrackedShard(Servers source, Shard shard, Path scratch, Progress progress) throws IOException {
         this.source = source;
         this.shard = shard;
         try {
@@ -35,7 +36,7 @@ final class TrackedShard implements Closeable {
                             open.add(new KeyQueue(scratch, KeyQueue.FILE_BYTES_MAX)));
             Link announcing = open.add(source.connect(shard.address()));
             FollowRules.requirePrimary(shard, announcing.info());
-            tracking = open.add(Tracking.start(announcing, backlog));
+            tracking = open.add(Tracking.start(announcing, backlog, progress));
             link = source.connect(shard.address());
             keys = new KeyScan(link);
         } catch (IOException e) {

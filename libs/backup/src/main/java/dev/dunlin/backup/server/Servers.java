@@ -47,6 +47,7 @@ public final class Servers implements Closeable {
     }
 
     private static final Duration SILENCE_MAX = Duration.ofMinutes(2);
+    private static final Duration SILENCE_MIN = Duration.ofSeconds(10);
 
     private final List<HostPort> seeds = new ArrayList<>();
     private volatile List<HostPort> knownNodes = List.of();
@@ -98,6 +99,11 @@ public final class Servers implements Closeable {
         return new Servers(this, limit);
     }
 
+    /// Same, with the time that the user wants to wait for a node that is down. A large DUMP needs some seconds in any case.
+    public Servers impatient() {
+        return impatient(retryTimeout.compareTo(SILENCE_MIN) > 0 ? retryTimeout : SILENCE_MIN);
+    }
+
     /// Marks them as the command's second cluster, that of `--from`. {@return this}
     public Servers asSecondCluster() {
         second = true;
@@ -140,6 +146,20 @@ public final class Servers implements Closeable {
     /// Sets nodes that are asked before the seeds, which may be gone by now.
     public void knownNodes(List<HostPort> nodes) {
         knownNodes = nodes;
+    }
+
+    /// Makes the present members the [#knownNodes]. The owners of slots come first, so that a replica that hangs delays nothing.
+    public Servers learnMembers() throws IOException {
+        HostPort seed = seed();
+        if (ask(seed, Link::info).number("cluster_enabled") != 0) {
+            knownNodes =
+                    members(
+                            seed,
+                            ask(seed, Servers::nodes).stream()
+                                    .sorted(Comparator.comparing(node -> node.slots().isEmpty()))
+                                    .toList());
+        }
+        return this;
     }
 
     /// {@return the ACL user that it logs in as}
@@ -430,7 +450,10 @@ public final class Servers implements Closeable {
                     return seed;
                 }
             } catch (IOException _) {
-                // If none answers, the caller gets the error of the last.
+                // If none answers, the caller gets the error of the last. One that hangs must not
+                // delay each further call.
+                knownNodes =
+                        knownNodes.stream().sorted(Comparator.comparing(seed::equals)).toList();
             }
         }
         return all.getLast();

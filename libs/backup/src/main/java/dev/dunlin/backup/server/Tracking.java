@@ -3,6 +3,7 @@ package dev.dunlin.backup.server;
 
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.backup.run.Progress;
 import dev.dunlin.formats.rdb.ValueCommands;
 import java.io.Closeable;
 import java.io.IOException;
@@ -15,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 /// Thread: any. One of its own reads all the time, because the server closes a connection whose messages pile up.
 public final class Tracking implements Closeable {
     /// The pings keep proxies from closing the connection, and make a silent server time out.
-    private static final Duration PING_PERIOD = Duration.ofSeconds(10);
+    private static final Duration PING_PERIOD = Duration.ofSeconds(1);
+
+    /// After so many periods without a reply, the user is told.
+    private static final int SILENT_PERIODS = 5;
 
     /// Gets the announcements, on the reader's thread.
     public interface Listener {
@@ -27,13 +31,16 @@ public final class Tracking implements Closeable {
     }
 
     private final Link link;
+    private final Progress progress;
     private final Thread pinger = Thread.ofVirtual().unstarted(this::keepAlive);
     private long pings;
     private long pongs;
+    private int silentPeriods;
     private @Nullable IOException failure;
 
-    private Tracking(Link link) {
+    private Tracking(Link link, Progress progress) {
         this.link = link;
+        this.progress = progress;
     }
 
     /// Makes the server announce all later changes on this connection.
@@ -64,9 +71,10 @@ public final class Tracking implements Closeable {
     }
 
     /// {@return the subscription} It closes the link when it is closed.
-    public static Tracking start(Link link, Listener listener) throws IOException {
+    public static Tracking start(Link link, Listener listener, Progress progress)
+            throws IOException {
         subscribe(link);
-        var tracking = new Tracking(link);
+        var tracking = new Tracking(link, progress);
         // A virtual thread would have to wait for those that copy.
         Thread.ofPlatform().daemon().name("tracking").start(() -> tracking.read(listener));
         tracking.pinger.start();
@@ -105,11 +113,24 @@ public final class Tracking implements Closeable {
         try {
             while (true) {
                 Parallel.pause(PING_PERIOD);
+                if (hasFallenSilent()) {
+                    String waiting = "waiting for " + link.address();
+                    progress.detail(waiting);
+                    progress.note(
+                            waiting
+                                    + ", which has not answered for "
+                                    + PING_PERIOD.multipliedBy(SILENT_PERIODS).toSeconds()
+                                    + " s; do not switch yet");
+                }
                 ping();
             }
         } catch (IOException e) {
             end(e);
         }
+    }
+
+    private synchronized boolean hasFallenSilent() {
+        return pongs < pings && ++silentPeriods == SILENT_PERIODS;
     }
 
     private void read(Listener listener) {
@@ -144,6 +165,7 @@ public final class Tracking implements Closeable {
 
     private synchronized void ponged() {
         pongs++;
+        silentPeriods = 0;
         notifyAll();
     }
 

@@ -193,7 +193,9 @@ final class Wire implements Closeable {
         return new BackupException(
                 BackupException.Kind.LOST,
                 "the connection to " + address + " has failed: " + cause.getMessage(),
-                "see that server's log, and check that both sides agree on TLS");
+                timedOut
+                        ? "check that the server is not stopped or blocked, and that both sides agree on TLS"
+                        : "see that server's log, and check that both sides agree on TLS");
     }
 
     @Override

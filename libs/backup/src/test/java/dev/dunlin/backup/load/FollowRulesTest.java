@@ -16,6 +16,7 @@ import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.rdb.RdbValue;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -95,6 +96,15 @@ class FollowRulesTest {
                         FollowRules.requireData(
                                 gone, Map.of(shard("c", 1), 3L, shard("b", 2), 9000L)))
                 .hasMessageContaining("3 of 100 keys");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, 0, true", "b, a, true", "b, 0, false", "'', '', false"})
+    void givenAPrimary_whenItsHistoryIsUnknown_thenItDoesNotContinue(
+            String id, String earlierId, boolean continues) {
+        var info = new ServerInfo(Map.of("master_replid", id, "master_replid2", earlierId));
+
+        assertThat(FollowRules.continues(Set.of("a", ""), info)).isEqualTo(continues);
     }
 
     @Test
