@@ -157,9 +157,9 @@ public final class Directives {
             "rdbcompression", SpecialTypes.compression(), true,
             "compress strings with LZF. The codecs of Valkey 9.2 all mean `yes`");
     public static final Setting<Boolean> RDB_NEWER_VERSIONS = DUMP_FILE.mutable("rdb-version-check", SpecialTypes.relaxed(), false,
-            "with `relaxed`, files, full syncs and RESTORE payloads of [newer servers](from-redis.md#newer-servers) are loaded if all their records are known. As in Valkey");
+            "with `relaxed`, files, full syncs and RESTORE payloads of [newer servers](redis-versions.md#newer-servers) are loaded if all their records are known. As in Valkey");
     public static final Setting<String> RDB_FORMAT = DUMP_FILE.mutable("rdb-format", oneOf("redis", "valkey", "common", "redis-8.8"), "redis",
-            "how dumps, DUMP and `redis-cli --rdb` write field TTLs: for Redis 7.4 and later, for Valkey 9 and later, or not at all (`common`), which also lets older servers be replicas and MIGRATE targets; `redis-8.8` writes everything for Redis 8.8, and lets it be a replica while there are [arrays, idempotent ids or released entries](from-redis.md#data-of-redis-88); Dunlin reads each format");
+            "how dumps, DUMP and `redis-cli --rdb` write field TTLs: for Redis 7.4 and later, for Valkey 9 and later, or not at all (`common`), which also lets older servers be replicas and MIGRATE targets; `redis-8.8` writes everything for Redis 8.8, and lets it be a replica while there are [arrays, idempotent ids or released entries](redis-versions.md#data-of-redis-88); Dunlin reads each format");
     public static final Setting<Boolean> RDB_CHECKSUM = DUMP_FILE.fixed("rdbchecksum", yesNo(), true,
             "write a checksum at the end of the file, and verify it when loading");
     public static final Setting<Boolean> RDB_SAVE_INCREMENTAL_FSYNC = DUMP_FILE.mutable("rdb-save-incremental-fsync", yesNo(), true,

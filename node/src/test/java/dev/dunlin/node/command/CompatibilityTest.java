@@ -74,7 +74,7 @@ class CompatibilityTest {
                             "what tests need: `DIGEST`, `DIGEST-VALUE`, `OBJECT`, `SLEEP`, `SET-ACTIVE-EXPIRE`, `ERROR`, `RELOAD`, `LOADAOF`, `LOG`, `PANIC`, `ASSERT`, `CLUSTERLINK`, `DROP-CLUSTER-PACKET-FILTER`, `CLOSE-CLUSTER-LINK-ON-PACKET-DROP`, `PROTOCOL`, and [`POPULATE`](limits.md#debug-populate); subcommands that tune or show the internals of Redis are missing, such as `QUICKLIST-PACKED-THRESHOLD`, `LISTPACK`, `PAUSE-CRON`, `REPLICATE`, `AOF-FLUSH-SLEEP` and `SET-DISABLE-DENY-SCRIPTS`"),
                     Map.entry(
                             "eval",
-                            "`redis.set_repl` [replicates more than it is asked to](limits.md#selective-replication) in lossless mode, and on a node with both replicas and an append-only file; `redis.breakpoint` and `redis.debug` do nothing; `server` is the same table as `redis`, without Valkey's version constants, which Redis lacks too; weak tables, `string.dump` and [some details of Lua](limits.md#lua-that-differs-from-redis) differ; in a transaction, a script without keys may use another slot than the transaction"),
+                            "`redis.set_repl` [replicates more than it is asked to](scripting.md#selective-replication) in lossless mode, and on a node with both replicas and an append-only file; `redis.breakpoint` and `redis.debug` do nothing; `server` is the same table as `redis`, without Valkey's version constants, which Redis lacks too; weak tables, `string.dump` and [some details of Lua](scripting.md#lua-that-differs-from-redis) differ; in a transaction, a script without keys may use another slot than the transaction"),
                     Map.entry(
                             "flushall",
                             "`SYNC` and `ASYNC` are the same: keys are gone at once, memory is freed in slices"),
@@ -153,7 +153,7 @@ class CompatibilityTest {
                             "replicas get `HSET` and `HPEXPIREAT` in one transaction, as for `HINCRBYFLOAT` on a field with a TTL; a replica without field TTLs refuses both"),
                     Map.entry(
                             "psync",
-                            "a replica that would lose field TTLs or [data of Redis 8.8](from-redis.md#data-of-redis-88) is refused a full sync; see [field TTLs](from-redis.md#field-ttls)"),
+                            "a replica that would lose field TTLs or [data of Redis 8.8](redis-versions.md#data-of-redis-88) is refused a full sync; see [field TTLs](redis-versions.md#field-ttls)"),
                     Map.entry(
                             "set",
                             "with an expiry time in the past, the key counts in `DBSIZE` and for `WATCH` until it is deleted, as in Redis 7; with `GET` and a digest of the wrong length, the reply is the error; Redis 8.8 sends the value and the error"),
