@@ -2,7 +2,7 @@
 package dev.dunlin.node.command;
 
 import dev.dunlin.node.server.Families;
-import dev.dunlin.node.testkit.GeneratedPage;
+import dev.dunlin.testkit.GeneratedPage;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.RedisServer;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.config.Setting.Mutability;
-import dev.dunlin.node.testkit.GeneratedPage;
+import dev.dunlin.testkit.GeneratedPage;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;

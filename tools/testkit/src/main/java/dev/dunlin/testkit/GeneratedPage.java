@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.node.testkit;
+package dev.dunlin.testkit;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,12 +13,13 @@ public final class GeneratedPage {
 
     /// Fails when the page differs from `text`; writes it instead with `-Ddocs.update=true`.
     public static void check(String fileName, String text) throws IOException {
-        Path page = Path.of("../docs", fileName);
+        Path page = Checkout.path("docs").resolve(fileName);
         if (Boolean.getBoolean("docs.update")) {
             Files.writeString(page, text);
         }
-        assertThat(Files.exists(page) ? Files.readString(page) : "")
-                .as("docs/%s is out of date; `bin/dev docs` writes it again", fileName)
-                .isEqualTo(text);
+        assertEquals(
+                text,
+                Files.exists(page) ? Files.readString(page) : "",
+                "docs/" + fileName + " is out of date; `bin/dev docs` writes it again");
     }
 }
