@@ -45,83 +45,83 @@ not_in_nav: |
 nav:
   - Overview: README.md
   - Start:
-      - Tutorial: docs/tutorial.md
-      - Installing: docs/install.md
-      - Three servers: docs/three-servers.md
-      - Six servers: docs/six-servers.md
-      - Install on Kubernetes: docs/kubernetes.md
+      - Tutorial: docs/start/tutorial.md
+      - Installing: docs/start/install.md
+      - Three servers: docs/start/three-servers.md
+      - Six servers: docs/start/six-servers.md
+      - Install on Kubernetes: docs/start/kubernetes.md
       - Terraform: deploy/terraform/README.md
-      - Coming from Redis: docs/from-redis.md
-      - From a hosted Redis: docs/from-hosted-redis.md
+      - Coming from Redis: docs/start/from-redis.md
+      - From a hosted Redis: docs/start/from-hosted-redis.md
   - Build an application:
-      - Connecting: docs/connecting.md
-      - Guarantees: docs/guarantees.md
-      - Lossless mode: docs/lossless.md
-      - One shard: docs/one-shard.md
-      - Libraries: docs/clients.md
-      - Recipes: docs/recipes.md
-      - JSON documents: docs/json.md
-      - Dunlin in your tests: docs/testing.md
+      - Connecting: docs/applications/connecting.md
+      - Guarantees: docs/applications/guarantees.md
+      - Lossless mode: docs/applications/lossless.md
+      - One shard: docs/applications/one-shard.md
+      - Libraries: docs/applications/clients.md
+      - Recipes: docs/applications/recipes.md
+      - JSON documents: docs/applications/json.md
+      - Dunlin in your tests: docs/applications/testing.md
   - Operate:
-      - Production checklist: docs/production.md
-      - Contexts: docs/contexts.md
-      - Identity: docs/identity.md
-      - Settings: docs/settings.md
-      - Scaling: docs/scaling.md
-      - Maintenance: docs/maintenance.md
-      - Operate on Kubernetes: docs/kubernetes-operations.md
-      - Disk space: docs/disk.md
-      - Health: docs/health.md
-      - Monitoring: docs/monitoring.md
-      - Web console: docs/console.md
-      - Users and passwords: docs/security.md
-      - TLS: docs/tls.md
-      - Control plane: docs/control-plane.md
-      - Running as a service: docs/service.md
-      - Troubleshooting: docs/troubleshooting.md
+      - Production checklist: docs/operate/production.md
+      - Contexts: docs/operate/contexts.md
+      - Identity: docs/operate/identity.md
+      - Settings: docs/operate/settings.md
+      - Scaling: docs/operate/scaling.md
+      - Maintenance: docs/operate/maintenance.md
+      - Operate on Kubernetes: docs/operate/kubernetes-operations.md
+      - Disk space: docs/operate/disk.md
+      - Health: docs/operate/health.md
+      - Monitoring: docs/operate/monitoring.md
+      - Web console: docs/operate/console.md
+      - Users and passwords: docs/operate/security.md
+      - TLS: docs/operate/tls.md
+      - Control plane: docs/operate/control-plane.md
+      - Running as a service: docs/operate/service.md
+      - Troubleshooting: docs/operate/troubleshooting.md
   - Protect and recover data:
-      - Backup: docs/backup.md
-      - Backups in S3: docs/s3.md
-      - Restore: docs/restore.md
-      - Import: docs/import.md
-      - The preview of a load: docs/preview.md
-      - Compare two copies: docs/compare.md
-      - Disaster recovery: docs/disaster-recovery.md
-      - Archive: docs/archive.md
-      - The store of an archive: docs/archive-store.md
-      - Standby: docs/standby.md
-      - Region lost: docs/region-lost.md
-      - Followers: docs/followers.md
-      - Two regions on Kubernetes: docs/kubernetes-two-regions.md
-      - Recovery: docs/recovery.md
-      - Data that is set aside: docs/set-aside.md
+      - Backup: docs/protect/backup.md
+      - Backups in S3: docs/protect/s3.md
+      - Restore: docs/protect/restore.md
+      - Import: docs/protect/import.md
+      - The preview of a load: docs/protect/preview.md
+      - Compare two copies: docs/protect/compare.md
+      - Disaster recovery: docs/protect/disaster-recovery.md
+      - Archive: docs/protect/archive.md
+      - The store of an archive: docs/protect/archive-store.md
+      - Standby: docs/protect/standby.md
+      - Region lost: docs/protect/region-lost.md
+      - Followers: docs/protect/followers.md
+      - Two regions on Kubernetes: docs/protect/kubernetes-two-regions.md
+      - Recovery: docs/protect/recovery.md
+      - Data that is set aside: docs/protect/set-aside.md
   - Upgrade:
-      - Upgrading: docs/upgrading.md
-      - From 1.1.0: docs/upgrade-from-1.1.0.md
-      - From 1.1 Beta: docs/upgrade-from-1.1-beta.md
-      - From 1.0.0: docs/upgrade-from-1.0.0.md
-      - From an alpha: docs/upgrade-from-alpha.md
+      - Upgrading: docs/upgrade/upgrading.md
+      - From 1.1.0: docs/upgrade/upgrade-from-1.1.0.md
+      - From 1.1 Beta: docs/upgrade/upgrade-from-1.1-beta.md
+      - From 1.0.0: docs/upgrade/upgrade-from-1.0.0.md
+      - From an alpha: docs/upgrade/upgrade-from-alpha.md
   - Reference:
-      - Commands: docs/compatibility.md
-      - Scripting: docs/scripting.md
-      - JSON paths: docs/json-paths.md
-      - Configuration: docs/configuration.md
-      - Data of Redis and Valkey: docs/redis-versions.md
-      - Findings: docs/findings.md
-      - Alerts and metrics: docs/metrics.md
-      - Backup, restore and import: docs/backup-reference.md
-      - Files in dir: docs/files.md
-      - Limits: docs/limits.md
-      - Known issues: docs/known-issues.md
-      - Speed after a start: docs/warm-up.md
-      - Tested platforms: docs/platforms.md
-      - Performance: docs/performance.md
-      - Glossary: docs/glossary.md
+      - Commands: docs/reference/compatibility.md
+      - Scripting: docs/reference/scripting.md
+      - JSON paths: docs/reference/json-paths.md
+      - Configuration: docs/reference/configuration.md
+      - Data of Redis and Valkey: docs/reference/redis-versions.md
+      - Findings: docs/reference/findings.md
+      - Alerts and metrics: docs/reference/metrics.md
+      - Backup, restore and import: docs/reference/backup-reference.md
+      - Files in dir: docs/reference/files.md
+      - Limits: docs/reference/limits.md
+      - Known issues: docs/reference/known-issues.md
+      - Speed after a start: docs/reference/warm-up.md
+      - Tested platforms: docs/reference/platforms.md
+      - Performance: docs/reference/performance.md
+      - Glossary: docs/reference/glossary.md
   - Developers' guide:
       - Contributing: CONTRIBUTING.md
-      - Architecture: docs/architecture.md
+      - Architecture: docs/develop/architecture.md
       - Decisions: docs/adr/README.md
-      - Chaos tests: docs/chaos.md
-      - Drills: docs/drills.md
-      - Production size: docs/scale.md
-      - Releasing: docs/releasing.md
+      - Chaos tests: docs/develop/chaos.md
+      - Drills: docs/develop/drills.md
+      - Production size: docs/develop/scale.md
+      - Releasing: docs/develop/releasing.md
