@@ -33,9 +33,9 @@ markdown_extensions:
           class: mermaid
           format: !!python/name:pymdownx.superfences.fence_code_format
 
+# The pages directly in docs/ are the index, and those that lead from an old link to its new page.
 not_in_nav: |
-  /docs/README.md
-  /docs/wip.md
+  /docs/*.md
   /docs/adr/0*
   /chaos-tests/
   /deploy/README.md
