@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Publishes a tag vVERSION. docs/releasing.md lists the repository's settings that it reads.
+# Publishes a tag vVERSION. docs/develop/releasing.md lists the repository's settings that it reads.
 name: Release
 
 on:

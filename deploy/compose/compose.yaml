@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Three shards with one replica each, for clients on this computer: redis-cli -c -p 7001
-# There is no password, so the ports are published on loopback only. docs/install.md has the commands.
+# There is no password, so the ports are published on loopback only. docs/start/install.md has the commands.
 name: dunlin
 
 x-dunlin: &dunlin

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
-# A part of servers-check. It runs docs/six-servers.md and the pages that use its cluster. Then a primary's server is
-# lost while the examples of docs/connecting.md write.
+# A part of servers-check. It runs docs/start/six-servers.md and the pages that use its cluster. Then a primary's server is
+# lost while the examples of docs/applications/connecting.md write.
 : "${root:?}" "${work:?}" "${net:?}"
 examples=(python3 -B "$root/tools/clients/runner/lost_machine.py")
 clusterctl=(env DUNLIN_CONTEXT=shop clusterctl)
@@ -9,7 +9,7 @@ clusterctl=(env DUNLIN_CONTEXT=shop clusterctl)
 python3 "$root/tools/clients/runner/connecting_page.py"
 "${examples[@]}" --install
 start_servers 6
-run_pages six-servers.md production.md connecting.md
+run_pages start/six-servers.md operate/production.md applications/connecting.md
 
 echo "== what it has set up"
 app_password=$(on 1 cat /root/dunlin/app.password)

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
-# A part of servers-check. It runs docs/three-servers.md, adds an archive and a standby, and cuts the primary's power.
+# A part of servers-check. It runs docs/start/three-servers.md, adds an archive and a standby, and cuts the primary's power.
 start_servers 3
-run_pages three-servers.md
+run_pages start/three-servers.md
 
 echo "== what it has set up"
 await NOAUTH on 2 redis-cli --tls --cacert /etc/dunlin/ca.crt -h 10.0.0.3 -p 6380 get greeting

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The Node.js example of docs/connecting.md.
+// The Node.js example of docs/applications/connecting.md.
 import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs the blocks of docs/from-redis.md against real servers while a client writes. Prints the longest pause of each way, there and back,
+"""Runs the blocks of docs/start/from-redis.md against real servers while a client writes. Prints the longest pause of each way, there and back,
 and fails if a key or an acknowledged write is missing afterwards. Needs Linux, and what `bin/dev setup` installs."""
 
 import argparse

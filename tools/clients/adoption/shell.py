@@ -7,16 +7,15 @@ import subprocess
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
+PAGES = ("docs/start/from-redis.md", "docs/start/from-hosted-redis.md")
 PATIENCE_SECONDS = 120
 
-
 def read_blocks():
-    page = (ROOT / "docs/from-redis.md").read_text()
+    page = "".join((ROOT / name).read_text() for name in PAGES)
     blocks = dict(re.findall(r"<!-- block: (\S+) -->\n```sh\n(.*?)```", page, re.DOTALL))
     if len(blocks) != page.count("```sh"):
-        raise SystemExit("each block of docs/from-redis.md needs a line <!-- block: NAME --> above it, and a way that runs it")
+        raise SystemExit(f"each block of {' and '.join(PAGES)} needs a line <!-- block: NAME --> above it, and a way that runs it")
     return blocks
-
 
 class Shell:
     def __init__(self):

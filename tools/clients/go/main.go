@@ -69,7 +69,7 @@ func connect() redis.UniversalClient {
 		return redis.NewClusterClient(&redis.ClusterOptions{
 			Addrs:        []string{address},
 			MaxRedirects: patience,
-			// As in docs/connecting.md. By default, go-redis keeps asking a killed primary for up to a minute.
+			// As in docs/applications/connecting.md. By default, go-redis keeps asking a killed primary for up to a minute.
 			ClusterStateReloadInterval: 2 * time.Second,
 		})
 	}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The Python example of docs/connecting.md."""
+"""The Python example of docs/applications/connecting.md."""
 
 import os
 import sys

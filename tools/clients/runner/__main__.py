@@ -26,7 +26,7 @@ def options():
     parser = argparse.ArgumentParser(
         prog="bin/dev clients",
         description="Tries well-known client libraries against one node, against a cluster, against a cluster during a failover and a"
-        " reshard, and while a primary is killed, and writes the results into docs/clients.md. Exits with 1 if one failed.",
+        " reshard, and while a primary is killed, and writes the results into docs/applications/clients.md. Exits with 1 if one failed.",
         epilog="Programs: " + ", ".join(program.name for program in PROGRAMS) + ".",
     )
     parser.add_argument("--only", metavar="NAME", action="append", choices=[program.name for program in PROGRAMS], help="run this program; may be repeated")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs the examples of docs/connecting.md while a machine is lost, for deploy/packages/servers-check.
+"""Runs the examples of docs/applications/connecting.md while a machine is lost, for deploy/packages/servers-check.
 
 lost_machine.py --install    installs the libraries and compiles the examples, which needs the real network
 lost_machine.py COMMAND...   runs them, and the command that loses the machine; prints the acknowledged keys

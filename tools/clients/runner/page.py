@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Writes docs/clients.md."""
+"""Writes docs/applications/clients.md."""
 
 from install import SOURCES, version
 from programs import PROGRAMS
 
-PAGE = SOURCES.parents[1] / "docs/clients.md"
+PAGE = SOURCES.parents[1] / "docs/applications/clients.md"
 HEAD = """# Tested client libraries
 
 The table shows which job queues, locks, rate limiters and session stores work with Dunlin. A test program for each library checks the

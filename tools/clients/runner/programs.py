@@ -21,7 +21,7 @@ class Program:
     crash_error: str = ""
     # Where that comes from.
     reason: str = ""
-    # The name in docs/clients.md, if it is not that of the package.
+    # The name in docs/applications/clients.md, if it is not that of the package.
     title: str = ""
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Alert rules for Prometheus; see docs/monitoring.md. They apply to jobs that have "dunlin" in their names.
+# Alert rules for Prometheus; see docs/operate/monitoring.md. They apply to jobs that have "dunlin" in their names.
 # Every selector says so in the same words, so that the chart, or you, can replace them.
 groups:
   - name: dunlin-nodes

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// The Go example of docs/connecting.md.
+// The Go example of docs/applications/connecting.md.
 package main
 
 import (

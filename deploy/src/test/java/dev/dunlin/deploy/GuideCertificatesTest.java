@@ -19,7 +19,7 @@ class GuideCertificatesTest {
             String page, @TempDir Path home) throws Exception {
         Needs.linux();
         Needs.program("openssl");
-        String guide = Files.readString(Path.of("../docs", page));
+        String guide = Files.readString(Path.of("../docs/start", page));
         String create =
                 Stream.of(guide.split("```(sh)?"))
                         .filter(block -> block.contains("openssl req"))

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the commands of docs/tutorial.md with the launchers, on free ports. It needs the jars, so it runs after Maven has packaged.
+/// Runs the commands of docs/start/tutorial.md with the launchers, on free ports. It needs the jars, so it runs after Maven has packaged.
 class TutorialIT {
     /// A block of commands, and the block of output that follows it.
     private static final Pattern STEP = Pattern.compile("(?s)```sh\n(.*?)```\n\n```\n(.*?)```");
@@ -57,7 +57,7 @@ class TutorialIT {
     @Test
     void givenTheTutorial_whenItsCommandsRun_thenEachSucceedsAndTheRepliesAreAsPrinted()
             throws Exception {
-        String page = Files.readString(Path.of("../docs/tutorial.md"));
+        String page = Files.readString(Path.of("../docs/start/tutorial.md"));
         List<MatchResult> steps = STEP.matcher(page).results().toList();
         assertThat(steps).hasSize(page.split("```sh\n", -1).length - 1);
         List<String> replies = new ArrayList<>();

@@ -29,7 +29,10 @@ class VersionTest {
         String version = versionIn("pom.xml");
 
         for (String file :
-                List.of("sdk/bom/pom.xml", "sdk/test/consumers/pom.xml", "docs/testing.md")) {
+                List.of(
+                        "sdk/bom/pom.xml",
+                        "sdk/test/consumers/pom.xml",
+                        "docs/applications/testing.md")) {
             assertThat(versionIn(file)).as(file).isEqualTo(version);
         }
         assertThat(Files.readString(Checkout.path("deploy/compose/compose.yaml")))

@@ -37,7 +37,7 @@ final class Usage {
               --auto-failover-on-shutdown yes
                                          In cluster mode, a primary fails over to a replica before it shuts down.
 
-            As a service (docs/service.md):
+            As a service (docs/operate/service.md):
               --logfile PATH             Log to this file instead of the standard output; logrotate needs no signal.
               --loglevel LEVEL           debug, verbose, notice (default), warning or nothing.
               --log-format FORMAT        text (default), logfmt or json.

@@ -22,7 +22,7 @@ final class RegionSecrets implements ClusterAccess {
     private static final String FOLLOW =
             "+ping +info +cluster|nodes +replconf +psync +changefeed|state +acl|list +storedconfig|get";
 
-    /// The followers have exactly the rights that docs/disaster-recovery.md lists.
+    /// The followers have exactly the rights that docs/protect/followers.md lists.
     enum User {
         ADMIN(ALL),
         NODE(ALL),

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
-/// Renews the secrets of one region in the steps of docs/security.md and docs/tls.md.
+/// Renews the secrets of one region in the steps of docs/operate/security.md and docs/operate/tls.md.
 ///
 /// Each renewal checks that every node has given up the old secret. It then closes the followers' connections.
 ///

@@ -191,7 +191,7 @@ final class MachineSteps {
         return Shell.attempt(trial.settings().deadline(), Map.of(), words);
     }
 
-    /// Gives up a pod's volume, as kubernetes.md describes it.
+    /// Gives up a pod's volume, as kubernetes-operations.md describes it.
     private static void startBlank(Trial trial, Release.Pod pod, List<String> lostMachines) {
         for (String machine : lostMachines) {
             trial.inject(

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// Replaces passwords, bus secret, token, certificate and authority in the three rounds of docs/kubernetes.md. No request may fail, and no pod
+/// Replaces passwords, bus secret, token, certificate and authority in the three rounds of docs/operate/kubernetes-operations.md. No request may fail, and no pod
 /// may restart.
 ///
 /// Open connections would hide a mistake, so it keeps making new ones, and has the replicas log in again after each round.

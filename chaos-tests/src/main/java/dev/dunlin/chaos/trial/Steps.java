@@ -212,7 +212,7 @@ final class Steps {
         return trial.planned();
     }
 
-    /// A pod whose volume is tied to the machine cannot start elsewhere, so the budget releases no second one. kubernetes.md has the way on.
+    /// A pod whose volume is tied to the machine cannot start elsewhere, so the budget releases no second one. kubernetes-operations.md has the way on.
     private static void evictAll(Trial trial, String machine) {
         Duration deadline = trial.settings().deadline();
         trial.tell("kubectl drain " + machine);

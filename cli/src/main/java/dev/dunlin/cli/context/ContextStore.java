@@ -77,7 +77,7 @@ public final class ContextStore {
                             + (e instanceof InvalidPathException
                                     ? "a path is invalid"
                                     : e.getMessage()),
-                    "correct the file (docs/contexts.md lists its settings), or clusterctl context delete "
+                    "correct the file (docs/operate/contexts.md lists its settings), or clusterctl context delete "
                             + name);
         }
     }

@@ -156,7 +156,9 @@ class FollowerServiceTest {
     private static void assertMetricsFitTheAlerts(String page) throws Exception {
         Programs.succeed(Programs.builder("promtool", "check", "metrics"), page);
         for (String file :
-                List.of("../deploy/helm/dunlin/files/alerts.yaml", "../docs/followers.md")) {
+                List.of(
+                        "../deploy/helm/dunlin/files/alerts.yaml",
+                        "../docs/protect/followers.md")) {
             assertThat(
                             Pattern.compile("dunlin_follower_\\w+")
                                     .matcher(Files.readString(Path.of(file)))

@@ -325,7 +325,7 @@ class StandbyTest {
 
     static String rightsInTheManual() throws IOException {
         return Pattern.compile("\\+ping [^`\\n]*standby\\|pair[^`\\n]*")
-                .matcher(Files.readString(Checkout.path("docs/disaster-recovery.md")))
+                .matcher(Files.readString(Checkout.path("docs/protect/followers.md")))
                 .results()
                 .findFirst()
                 .orElseThrow()

@@ -21,10 +21,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Nodes and a control plane as processes, with every lock that docs/control-plane.md describes. Each secret begins with [#PLANTED].
+/// Nodes and a control plane as processes, with every lock that docs/operate/control-plane.md describes. Each secret begins with [#PLANTED].
 final class LockedCluster implements AutoCloseable {
     static final String PLANTED = "planted-secret-";
-    static final Path MANUAL = Path.of("../docs/control-plane.md");
+    static final Path MANUAL = Path.of("../docs/operate/control-plane.md");
     static final long TIMEOUT_MS = 120_000;
 
     /// @param plainPort 0 if it has none

@@ -336,7 +336,7 @@ final class LosslessScenarios {
         }
     }
 
-    /// In async mode a restarted replica is never elected. The operator does what docs/maintenance.md says.
+    /// In async mode a restarted replica is never elected. The operator does what docs/operate/maintenance.md says.
     private void takeOverIfAsync(SimNode gone) {
         List<SimNode> replicas = cluster.replicasOf(gone);
         if (replicas.stream().allMatch(LosslessScenarios::isRestartedAsyncReplica)) {

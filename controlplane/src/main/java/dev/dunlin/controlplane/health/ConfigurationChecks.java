@@ -25,7 +25,7 @@ public final class ConfigurationChecks {
     private static final int NODES_NAMED_MAX = 3;
     private static final Remedy GIVE_RIGHTS =
             Remedy.NONE.noting(
-                    "give the control plane's user the rights that docs/control-plane.md lists");
+                    "give the control plane's user the rights that docs/operate/control-plane.md lists");
 
     private ConfigurationChecks() {}
 

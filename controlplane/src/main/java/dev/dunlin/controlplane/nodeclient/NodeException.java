@@ -160,7 +160,7 @@ public final class NodeException extends Exception {
 
     private static String adviceWhenDenied(String text) {
         if (text.contains("NOPERM")) {
-            return "give the control plane's user the rights that docs/control-plane.md lists";
+            return "give the control plane's user the rights that docs/operate/control-plane.md lists";
         }
         if (text.contains("protected mode")) {
             return "give the node a password, and the control plane the same with --password-file FILE";

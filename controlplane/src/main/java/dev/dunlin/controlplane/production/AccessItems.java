@@ -108,7 +108,7 @@ final class AccessItems {
                 check.orInChart(
                         Remedy.NONE.noting(
                                 "set port 0, tls-port, tls-cluster yes, tls-replication yes"
-                                        + " and the certificates in each redis.conf (docs/tls.md); "
+                                        + " and the certificates in each redis.conf (docs/operate/tls.md); "
                                         + RESTART_ALL),
                         "tls.enabled=true,tls.existingSecret=SECRET",
                         "SECRET has tls.crt, tls.key and ca.crt; " + RESTART_ALL);

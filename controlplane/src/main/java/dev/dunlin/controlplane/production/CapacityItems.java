@@ -63,7 +63,7 @@ final class CapacityItems {
                                         Collectors.toList()));
         Remedy limit =
                 Remedy.clusterctl("config set", "maxmemory=" + advice(members, machines.values()))
-                        .noting("see Size a node in docs/scaling.md");
+                        .noting("see Size a node in docs/operate/scaling.md");
         Remedy smaller =
                 check.orInChart(
                         limit,

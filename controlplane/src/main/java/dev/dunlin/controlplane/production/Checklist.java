@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// The items of docs/production.md.
+/// The items of docs/operate/production.md.
 public final class Checklist {
     /// @param warnings those of plain `check` that belong here, so that skipping the item skips them too
     private record Row(

@@ -72,7 +72,8 @@ final class RedundancyItems {
                                     Remedy.clusterctl("durability lossless"),
                                     "cluster.durability=lossless",
                                     "")
-                            .noting("if no write may be lost; docs/lossless.md has the cost"));
+                            .noting(
+                                    "if no write may be lost; docs/applications/lossless.md has the cost"));
         }
     }
 

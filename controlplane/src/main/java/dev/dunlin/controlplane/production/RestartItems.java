@@ -113,7 +113,7 @@ final class RestartItems {
                                 nodes,
                                 "the files cannot be loaded",
                                 Remedy.NONE.noting("see the item restart")));
-        String renew = "renew the certificate, and reload it (docs/tls.md)";
+        String renew = "renew the certificate, and reload it (docs/operate/tls.md)";
         fail(
                 check,
                 members,

@@ -365,7 +365,7 @@ class ChecklistTest {
 
     @Test
     void givenTheManual_whenRead_thenItHasEveryItem() throws IOException {
-        assertThat(Files.readString(Path.of("../docs/production.md")))
+        assertThat(Files.readString(Path.of("../docs/operate/production.md")))
                 .contains(run().stream().map(item -> "### `" + item.name() + "`").toList());
     }
 }

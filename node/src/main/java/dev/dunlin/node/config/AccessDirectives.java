@@ -14,7 +14,7 @@ public final class AccessDirectives {
     private static final Topic USERS = new Topic("Users");
 
     public static final Setting<String> ACL_FILE = USERS.fixed("aclfile", pathName(), "",
-            "file with [users](security.md), instead of `user` lines");
+            "file with [users](../operate/security.md), instead of `user` lines");
     public static final Setting<Boolean> ACL_FILE_AUTO_RELOAD = USERS.fixed("aclfile-auto-reload", yesNo(), false,
             "load `aclfile` again when it has changed. Not in Redis");
     public static final Setting<String> REQUIRE_PASS_FILE = USERS.fixed("requirepass-file", pathName(), "",

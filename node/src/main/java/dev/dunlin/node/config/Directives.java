@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /// Every directive that a node implements, with the name and, unless its text says otherwise, the
 /// default of Redis 7.0. Those that a node only accepts are in [AcceptedDirectives].
 ///
-/// A row is all that a directive needs to be read, shown, changed and written back, and to be described in docs/configuration.md. The unit of
+/// A row is all that a directive needs to be read, shown, changed and written back, and to be described in docs/reference/configuration.md. The unit of
 /// its value is in the text.
 public final class Directives {
     public static final int CLUSTER_DATABASES_MAX = 1024;
@@ -198,7 +198,7 @@ public final class Directives {
     public static final Setting<Long> FILE_CHECK_RATE = APPEND_ONLY_FILE.mutable("file-check-rate", memory(1L << 20), 8L << 20,
             "bytes per second that such a check reads");
     public static final Setting<Long> SET_ASIDE_MAX_SIZE = APPEND_ONLY_FILE.mutable("set-aside-max-size", memory(0), 32L << 30,
-            "bytes of [copies that are set aside](set-aside.md); at this limit, what would replace data waits. With 0, such data is deleted");
+            "bytes of [copies that are set aside](../protect/set-aside.md); at this limit, what would replace data waits. With 0, such data is deleted");
     public static final Setting<Boolean> AOF_DISABLE_AUTO_GC = APPEND_ONLY_FILE.mutable("aof-disable-auto-gc", yesNo(), false,
             "keep the files that a rewrite has replaced");
 
@@ -228,7 +228,7 @@ public final class Directives {
     public static final Setting<Boolean> REPLICA_REFUSE_OLDER_PRIMARY = REPLICATION.mutable("replica-refuse-older-primary", yesNo(), false,
             "outside a cluster, a replica keeps its data and stops following a primary that comes back without some of its writes");
     public static final Setting<Integer> REPLICA_PRIORITY = REPLICATION.mutable("replica-priority", integer(0, MAX), 100,
-            "the lower, the sooner this replica is promoted, by Sentinel or in a [shard with primary ports](one-shard.md#which-replica-takes-over); 0 for never", "slave-priority");
+            "the lower, the sooner this replica is promoted, by Sentinel or in a [shard with primary ports](../applications/one-shard.md#which-replica-takes-over); 0 for never", "slave-priority");
     public static final Setting<Boolean> REPLICA_ANNOUNCED = REPLICATION.mutable("replica-announced", yesNo(), true,
             "SENTINEL REPLICAS lists this replica");
     public static final Setting<String> REPLICA_ANNOUNCE_IP = REPLICATION.mutable("replica-announce-ip", text(), "",

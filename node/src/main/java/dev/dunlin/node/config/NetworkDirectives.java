@@ -44,7 +44,7 @@ public final class NetworkDirectives {
     private static final Topic FURTHER_PORTS = new Topic("Further ports of a cluster node");
 
     public static final Setting<Integer> PRIMARY_PORT = FURTHER_PORTS.fixed("primary-port", integer(0, 65535), 0,
-            "port that leads to the current primary, for [clients without cluster support](one-shard.md); 0 for none. Not in Redis");
+            "port that leads to the current primary, for [clients without cluster support](../applications/one-shard.md); 0 for none. Not in Redis");
     public static final Setting<Integer> TLS_PRIMARY_PORT = FURTHER_PORTS.fixed("tls-primary-port", integer(0, 65535), 0,
             "`primary-port` with TLS. Not in Redis");
     public static final Setting<Integer> REPLICA_PORT = FURTHER_PORTS.fixed("replica-port", integer(0, 65535), 0,
@@ -56,7 +56,7 @@ public final class NetworkDirectives {
     public static final Setting<Integer> TLS_SENTINEL_PORT = FURTHER_PORTS.fixed("tls-sentinel-port", integer(0, 65535), 0,
             "`sentinel-port` with TLS. Not in Redis");
     public static final Setting<Integer> STANDALONE_PORT = FURTHER_PORTS.fixed("standalone-port", integer(0, 65535), 0,
-            "port at which the node is a standalone server in its real role; [Sentinel clients are sent there](one-shard.md#the-standalone-port). 0 for none. It needs a primary port. Not in Redis");
+            "port at which the node is a standalone server in its real role; [Sentinel clients are sent there](../applications/one-shard.md#the-standalone-port). 0 for none. It needs a primary port. Not in Redis");
     public static final Setting<Integer> TLS_STANDALONE_PORT = FURTHER_PORTS.fixed("tls-standalone-port", integer(0, 65535), 0,
             "`standalone-port` with TLS. Not in Redis");
     public static final Setting<String> SENTINEL_PRIMARY_NAME = FURTHER_PORTS.mutable("sentinel-primary-name", text("name without spaces", SpecialTypes::primaryName), "mymaster",
@@ -92,7 +92,7 @@ public final class NetworkDirectives {
     private static final Topic TLS = new Topic("TLS");
 
     public static final Setting<Integer> TLS_PORT = TLS.mutable("tls-port", integer(0, 65535), 0,
-            "port for clients with [TLS](tls.md); 0 for none");
+            "port for clients with [TLS](../operate/tls.md); 0 for none");
     public static final Setting<String> TLS_CERT_FILE = TLS.mutable("tls-cert-file", pathName(), "",
             "the node's certificate, followed by those of intermediate CAs");
     public static final Setting<String> TLS_KEY_FILE = TLS.mutable("tls-key-file", pathName(), "",

@@ -34,7 +34,7 @@ public final class ProcessDirectives {
     public static final Setting<String> LOG_FILE = LOG.fixed("logfile", pathName(), "",
             "file of the log; empty for the standard output");
     public static final Setting<String> AUDIT_LOG_FILE = LOG.fixed("audit-logfile", pathName(), "",
-            "file of the [audit log](security.md#the-audit-log), or `stdout`; empty for none. Not in Redis");
+            "file of the [audit log](../operate/security.md#the-audit-log), or `stdout`; empty for none. Not in Redis");
     public static final Setting<Boolean> AUDIT_LOGINS = LOG.fixed("audit-logins", yesNo(), false,
             "record successful logins in the audit log too. Not in Redis");
     public static final Setting<String> LOG_LEVEL = LOG.mutable("loglevel", oneOf("debug", "verbose", "notice", "warning", "nothing"), "notice",

@@ -76,7 +76,7 @@ class ChangesTest {
         assertThat(differences).as("-Dseed=%d", SEED).isEmpty();
     }
 
-    /// docs/compatibility.md lists this difference: as in Redis 7, SET stores a key whose expiry time is in the past.
+    /// docs/reference/compatibility.md lists this difference: as in Redis 7, SET stores a key whose expiry time is in the past.
     private static boolean isSetOfExpiredKey(List<String> command, RespConnection server)
             throws IOException {
         return command.getFirst().equalsIgnoreCase("SET")

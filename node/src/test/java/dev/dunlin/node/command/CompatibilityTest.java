@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Keeps docs/compatibility.md up to date, which lists the commands of Redis that a node has. See [GeneratedPage].
+/// Keeps docs/reference/compatibility.md up to date, which lists the commands of Redis that a node has. See [GeneratedPage].
 class CompatibilityTest {
 
     private static final String OTHER_DIFFERENCES =
@@ -56,7 +56,7 @@ class CompatibilityTest {
 
             ## The Sentinel port
 
-            A test compares the replies and events of [this port](one-shard.md#the-sentinel-port) with those of Redis 8.8's Sentinel. These differ:
+            A test compares the replies and events of [this port](../applications/one-shard.md#the-sentinel-port) with those of Redis 8.8's Sentinel. These differ:
 
             | difference | reason |
             |---|---|
@@ -83,16 +83,16 @@ class CompatibilityTest {
                             "`SYNC` and `ASYNC` are the same: keys are gone at once, memory is freed in slices"),
                     Map.entry(
                             "client|durability",
-                            "only in Dunlin; see [lossless mode](lossless.md)"),
+                            "only in Dunlin; see [lossless mode](../applications/lossless.md)"),
                     Map.entry(
                             "cluster|durability",
-                            "only in Dunlin; see [lossless mode](lossless.md)"),
+                            "only in Dunlin; see [lossless mode](../applications/lossless.md)"),
                     Map.entry(
                             "cluster|setname",
-                            "only in Dunlin, as are `cluster_id` and `cluster_name` in `CLUSTER INFO`; see [identity](identity.md)"),
+                            "only in Dunlin, as are `cluster_id` and `cluster_name` in `CLUSTER INFO`; see [identity](../operate/identity.md)"),
                     Map.entry(
                             "cluster|slot-load",
-                            "only in Dunlin; see [load](scaling.md#find-hot-slots-and-keys)"),
+                            "only in Dunlin; see [load](../operate/scaling.md#find-hot-slots-and-keys)"),
                     Map.entry(
                             "cluster|slot-stats",
                             "`memory-bytes` is estimated from a sample of keys, and can be turned on at run time; bytes sent to replicas are not counted"),
@@ -101,7 +101,7 @@ class CompatibilityTest {
                             "keys are cut at 1,024 bytes; `hotkeys-cmd-cpu-time` in INFO is always 0"),
                     Map.entry(
                             "info",
-                            "above 4,096 keys, `keysizes` shows the last background scan; see [key sizes](monitoring.md#key-sizes); the section `Threads` and some counters of Redis 8, such as `slowlog_commands_count`, are missing"),
+                            "above 4,096 keys, `keysizes` shows the last background scan; see [key sizes](../operate/monitoring.md#key-sizes); the section `Threads` and some counters of Redis 8, such as `slowlog_commands_count`, are missing"),
                     Map.entry(
                             "script|debug",
                             "`YES` and `SYNC` are refused, because there is no Lua debugger"),
@@ -116,16 +116,16 @@ class CompatibilityTest {
                             "allowed above `maxmemory`, where Redis 8.8 answers `OOM`; the same holds for `PSUBSCRIBE` and `SSUBSCRIBE`"),
                     Map.entry(
                             "changefeed",
-                            "only in Dunlin; `clusterctl` sends it for an [archive or a standby](disaster-recovery.md)"),
+                            "only in Dunlin; `clusterctl` sends it for an [archive or a standby](../protect/disaster-recovery.md)"),
                     Map.entry(
                             "standby",
-                            "only in Dunlin; `clusterctl` sends it for a [standby](disaster-recovery.md)"),
+                            "only in Dunlin; `clusterctl` sends it for a [standby](../protect/disaster-recovery.md)"),
                     Map.entry(
                             "setaside",
-                            "only in Dunlin; see [data that is set aside](set-aside.md)"),
+                            "only in Dunlin; see [data that is set aside](../protect/set-aside.md)"),
                     Map.entry(
                             "storedconfig",
-                            "only in Dunlin; see [stored configuration](settings.md)"),
+                            "only in Dunlin; see [stored configuration](../operate/settings.md)"),
                     Map.entry(
                             "cluster|migration",
                             "between Dunlin nodes and Redis 8.4 or later; functions are not copied; a failed import is not retried once keys have arrived; replicas list no tasks, and `CLUSTER INFO` has no `cluster_slot_migration_*` fields; see [limits](limits.md#slot-migration)"),
@@ -135,7 +135,7 @@ class CompatibilityTest {
                             "replicas learn of open slots, as in Valkey; the reply waits for them only with `TIMEOUT`, and the change stays after `NOREPLICAS`"),
                     Map.entry(
                             "cluster|syncslots",
-                            "Redis's subcommands need the internal secret, which [opens nothing else](security.md#the-internal-secret-of-redis); Valkey's are refused"),
+                            "Redis's subcommands need the internal secret, which [opens nothing else](../operate/security.md#the-internal-secret-of-redis); Valkey's are refused"),
                     Map.entry(
                             "trimslots",
                             "deletes the keys at once, and replicas get `DEL`; refused in a transaction, and for slots that are being imported atomically"),
@@ -214,7 +214,7 @@ class CompatibilityTest {
 
     @Test
     void givenTheCommandTables_whenCompared_thenThePageSaysWhatIsThere() throws IOException {
-        GeneratedPage.check("compatibility.md", page());
+        GeneratedPage.check("reference/compatibility.md", page());
     }
 
     private String page() throws IOException {
@@ -254,7 +254,7 @@ class CompatibilityTest {
                 .forEach((command, note) -> lines.add("| " + shown(command) + " | " + note + " |"));
         lines.add("");
         lines.add(
-                "A node also has these commands of RedisBloom and [RedisJSON](json.md),"
+                "A node also has these commands of RedisBloom and [RedisJSON](../applications/json.md),"
                         + " whose files and `DUMP` payloads work here too: "
                         + shown(
                                 ours.stream()

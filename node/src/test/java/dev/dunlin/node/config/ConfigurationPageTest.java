@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Keeps docs/configuration.md true: it is made from the tables of directives.
+/// Keeps docs/reference/configuration.md true: it is made from the tables of directives.
 class ConfigurationPageTest {
     private static final String INTRODUCTION =
             """
@@ -27,7 +27,7 @@ class ConfigurationPageTest {
 
             Numbers of bytes may have a unit: `1k` is 1,000 bytes, `1kb` is 1,024; likewise `m`, `mb`, `g`, `gb`. A file may `include` others, has up to 16 MB,
             and is refused with a line number if a directive is unknown or has an invalid value. `loadmodule` is refused, except for [the modules of Redis 8](redis-versions.md#the-configuration-of-redis-8). For `user` and
-            `rename-command`, see [Users and passwords](security.md).
+            `rename-command`, see [Users and passwords](../operate/security.md).
 
             These settings of the process are not directives:
 
@@ -35,7 +35,7 @@ class ConfigurationPageTest {
             |---|---|---|
             | `--nodes N` | 1 | run N nodes in one process, on consecutive ports, with a directory for each |
             | `DUNLIN_HEAP` | a quarter of the memory, from `256m` to `8g` | limit of the Java heap, for scripts and the state of clients; data is not in it |
-            | `DUNLIN_MEMORY` | the limit of the container or systemd unit | [memory limit](scaling.md#size-a-node) of the process, such as `8g`; buffers use what the data leaves free of it |
+            | `DUNLIN_MEMORY` | the limit of the container or systemd unit | [memory limit](../operate/scaling.md#size-a-node) of the process, such as `8g`; buffers use what the data leaves free of it |
             | `DUNLIN_DIRECT` | none; `4g` without a memory limit | a fixed limit for the buffers of clients, replicas and files; nothing is borrowed, and clients still wait at the memory limit |
             | `DUNLIN_WARM_UP_MS` | unset | a fixed length of the JIT [warm-up](warm-up.md) at startup, in milliseconds; 0 turns it off. If it is not set, a standalone primary takes 1400 before it serves, and any other node warms up until its code is compiled |
 
@@ -75,7 +75,7 @@ class ConfigurationPageTest {
                     .append(reason.title())
                     .append(" |\n");
         }
-        GeneratedPage.check("configuration.md", page.toString());
+        GeneratedPage.check("reference/configuration.md", page.toString());
     }
 
     @Test

@@ -6,7 +6,7 @@ import static java.util.stream.Collectors.joining;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Draws paths from the grammar of docs/json-paths.md: that of RFC 9535, the forms of Redis, and legacy paths.
+/// Draws paths from the grammar of docs/reference/json-paths.md: that of RFC 9535, the forms of Redis, and legacy paths.
 record JsonPathTexts(Draw draw, JsonTexts json) {
     private static final int NESTING_MAX = 2;
 

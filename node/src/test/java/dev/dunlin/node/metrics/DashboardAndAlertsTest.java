@@ -77,7 +77,8 @@ class DashboardAndAlertsTest {
                 scrapes.append(page.text());
             }
             GeneratedPage.check(
-                    "metrics.md", ReferencePage.of(Files.readString(ALERTS), scrapes.toString()));
+                    "reference/metrics.md",
+                    ReferencePage.of(Files.readString(ALERTS), scrapes.toString()));
 
             for (Path file : List.of(ALERTS, DASHBOARD)) {
                 assertThat(

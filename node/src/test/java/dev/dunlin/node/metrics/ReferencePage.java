@@ -4,7 +4,7 @@ package dev.dunlin.node.metrics;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// The text of docs/metrics.md, from the alert rules and from what nodes export.
+/// The text of docs/reference/metrics.md, from the alert rules and from what nodes export.
 final class ReferencePage {
     private static final Pattern ALERT =
             Pattern.compile(
@@ -19,7 +19,7 @@ final class ReferencePage {
                         """
                         # Alerts and metrics
 
-                        `bin/dev docs` writes this page. [Monitoring](monitoring.md) says how to collect them.
+                        `bin/dev docs` writes this page. [Monitoring](../operate/monitoring.md) says how to collect them.
 
                         ## Alerts
 
@@ -41,8 +41,8 @@ final class ReferencePage {
                                                                 "*$1*"),
                                                 alert.group(5))));
         page.append(
-                "\n## Metrics\n\nThe control plane has [its own](control-plane.md#probes-and-metrics),"
-                        + " and so have [followers](followers.md#probes-and-metrics)."
+                "\n## Metrics\n\nThe control plane has [its own](../operate/control-plane.md#probes-and-metrics),"
+                        + " and so have [followers](../protect/followers.md#probes-and-metrics)."
                         + "\n\n| Metric | Meaning |\n|---|---|\n");
         var meanings = new TreeMap<String, String>();
         METRIC.matcher(scrapes)

@@ -253,7 +253,7 @@ public final class SlotMigration {
             case KEY_REFUSED ->
                     "split or delete the key, or raise the limit of a request at "
                             + target.name()
-                            + " (docs/limits.md), then clusterctl workflow retry WORKFLOW";
+                            + " (docs/reference/limits.md), then clusterctl workflow retry WORKFLOW";
             case NO_ROOM ->
                     "raise maxmemory in the shard of "
                             + target.name()

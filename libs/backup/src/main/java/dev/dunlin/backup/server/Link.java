@@ -131,7 +131,7 @@ public final class Link implements Closeable {
                     new BackupException(
                             BackupException.Kind.DENIED,
                             text,
-                            "give the user the rights that docs/backup.md or docs/disaster-recovery.md lists");
+                            "give the user the rights that docs/reference/backup-reference.md or docs/protect/followers.md lists");
             case "LOADING",
                     "CLUSTERDOWN",
                     "MOVED",
@@ -162,7 +162,7 @@ public final class Link implements Closeable {
                             BackupException.Kind.FAILED,
                             text,
                             text.toUpperCase(Locale.ROOT).contains(" JSON.")
-                                    ? "if this write comes from a log of Redis, import a snapshot instead; see \"Logs of Redis\" in docs/json.md"
+                                    ? "if this write comes from a log of Redis, import a snapshot instead; see \"Logs of Redis\" in docs/applications/json.md"
                                     : "see that server's version, settings and log");
         };
     }

@@ -194,7 +194,7 @@ public final class Snapshot {
         return new BackupException(
                 BackupException.Kind.FAILED,
                 "cannot read the data of " + shard.address() + ": " + cause.getMessage(),
-                "see that server's log, and the versions in docs/backup.md");
+                "see that server's log, and the versions in docs/reference/redis-versions.md");
     }
 
     /// The file without the header and the end mark of its transfer.

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a person reads when the program cannot start. docs/troubleshooting.md lists these messages.
+/// What a person reads when the program cannot start. docs/operate/troubleshooting.md lists these messages.
 @SystemTest
 final class StartErrorsTest {
     private static final int SECONDS_MAX = 60;

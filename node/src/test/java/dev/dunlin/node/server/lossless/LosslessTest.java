@@ -281,7 +281,7 @@ class LosslessTest {
             throws Exception {
         List<String> scripts =
                 Pattern.compile("(?s)```lua\n(.*?)```")
-                        .matcher(Files.readString(Path.of("../docs/lossless.md")))
+                        .matcher(Files.readString(Path.of("../docs/applications/lossless.md")))
                         .results()
                         .map(block -> block.group(1))
                         .toList();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The Java example of docs/connecting.md.
+// The Java example of docs/applications/connecting.md.
 package dev.dunlin.clients;
 
 import io.lettuce.core.ClientOptions.DisconnectedBehavior;
