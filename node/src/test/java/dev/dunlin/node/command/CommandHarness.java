@@ -48,7 +48,6 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -300,7 +299,7 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
         if (client.unfinished() != null) {
             client.commandEnded();
         }
-        try (var in = new DataInputStream(new ByteArrayInputStream(reply))) {
+        try (var in = new ByteArrayInputStream(reply)) {
             Reply first = Reply.read(in);
             if (in.available() > 0) {
                 throw new AssertionError("more than one reply, the first " + first);

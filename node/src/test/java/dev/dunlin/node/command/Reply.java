@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import dev.dunlin.testkit.Io;
+import dev.dunlin.testkit.RespParser;
 import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -16,44 +15,21 @@ import java.util.TreeMap;
 
 /// One reply as it came over the wire: its type byte, its text, and for a collection its elements.
 public record Reply(char type, String text, List<Reply> elements) {
-    public static Reply read(DataInputStream in) throws IOException {
-        char type = (char) in.readUnsignedByte();
-        String line = line(in);
-        return switch (type) {
-            case '+', '-', ':', ',', '_', '#', '(' -> new Reply(type, line, List.of());
-            case '$', '=' -> {
-                int bytes = Integer.parseInt(line);
-                if (bytes < 0) {
-                    yield new Reply(type, "nil", List.of());
-                }
-                String text = new String(in.readNBytes(bytes), ISO_8859_1);
-                in.readNBytes(2);
-                yield new Reply(type, "\"" + text + "\"", List.of());
-            }
-            case '*', '%', '~', '>' -> {
-                int count = Integer.parseInt(line) * (type == '%' ? 2 : 1);
-                List<Reply> elements = new ArrayList<>();
-                for (int i = 0; i < count; i++) {
-                    elements.add(read(in));
-                }
-                yield new Reply(type, count < 0 ? "nil" : "", elements);
-            }
-            default -> throw new IOException("reply of type " + type + ": " + line);
-        };
+    public static Reply read(InputStream in) throws IOException {
+        return RespParser.read(
+                in,
+                (type, text, elements) -> {
+                    if ("+-:,_#($=*%~>".indexOf(type) < 0) {
+                        throw new IOException("reply of type " + type + ": " + text);
+                    }
+                    String quote = type == '$' || type == '=' ? "\"" : "";
+                    return new Reply(type, text == null ? "nil" : quote + text + quote, elements);
+                });
     }
 
     /// {@return the reply that these bytes are}
     static Reply of(byte[] bytes) {
-        return Io.get(() -> read(new DataInputStream(new ByteArrayInputStream(bytes))));
-    }
-
-    private static String line(DataInputStream in) throws IOException {
-        var line = new StringBuilder();
-        for (int c = in.readUnsignedByte(); c != '\r'; c = in.readUnsignedByte()) {
-            line.append((char) c);
-        }
-        in.readUnsignedByte();
-        return line.toString();
+        return Io.get(() -> read(new ByteArrayInputStream(bytes)));
     }
 
     public boolean isError() {

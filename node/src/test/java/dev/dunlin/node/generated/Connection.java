@@ -9,7 +9,6 @@ import dev.dunlin.node.command.ReplyInput;
 import dev.dunlin.testkit.Io;
 import dev.dunlin.testkit.RespClient;
 import dev.dunlin.testkit.Words;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -23,11 +22,11 @@ final class Connection implements AutoCloseable {
     private static final int TIMEOUT_MS = 120_000;
 
     private final Socket socket;
-    private final DataInputStream in;
+    private final ReplyInput in;
 
     Connection(int port) {
         socket = Io.get(() -> new Socket(InetAddress.getLoopbackAddress(), port));
-        in = Io.get(() -> new DataInputStream(new ReplyInput(socket.getInputStream())));
+        in = Io.get(() -> new ReplyInput(socket.getInputStream()));
         Io.run(() -> socket.setTcpNoDelay(true));
         timeout(TIMEOUT_MS);
     }

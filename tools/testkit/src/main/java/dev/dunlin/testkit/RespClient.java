@@ -5,14 +5,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedInputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Objects;
 
 /// As much of RESP2 as tests need to talk to a real server. Thread: one.
 public final class RespClient implements AutoCloseable {
@@ -59,47 +57,21 @@ public final class RespClient implements AutoCloseable {
     }
 
     private String reply(boolean strict) throws IOException {
-        String line = line();
-        String rest = line.substring(1);
-        return switch (line.charAt(0)) {
-            case '+', ':' -> rest;
-            case '-' -> {
-                if (strict) {
-                    throw new IOException(rest);
-                }
-                yield line;
-            }
-            case '$' -> {
-                int length = Integer.parseInt(rest);
-                if (length < 0) {
-                    yield strict ? "" : "(nil)";
-                }
-                String text = new String(in.readNBytes(length), ISO_8859_1);
-                line();
-                yield text;
-            }
-            case '*' -> {
-                List<String> elements = new ArrayList<>();
-                for (int i = Integer.parseInt(rest); i > 0; i--) {
-                    elements.add(reply(strict));
-                }
-                yield String.join(strict ? "\n" : " ", elements);
-            }
-            default -> throw new IOException("not RESP: " + line);
-        };
-    }
-
-    private String line() throws IOException {
-        var line = new StringBuilder();
-        for (int c = in.read(); c != '\n'; c = in.read()) {
-            if (c < 0) {
-                throw new EOFException("server closed the connection");
-            }
-            if (c != '\r') {
-                line.append((char) c);
-            }
-        }
-        return line.toString();
+        return RespParser.read(
+                in,
+                (type, text, elements) ->
+                        switch (type) {
+                            case '+', ':', '$' ->
+                                    Objects.requireNonNullElse(text, strict ? "" : "(nil)");
+                            case '-' -> {
+                                if (strict) {
+                                    throw new IOException(text);
+                                }
+                                yield "-" + text;
+                            }
+                            case '*' -> String.join(strict ? "\n" : " ", elements);
+                            default -> throw new IOException("not RESP2: " + type + text);
+                        });
     }
 
     @Override
