@@ -5,16 +5,17 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.testkit.Io;
 import dev.dunlin.testkit.RespClient;
+import dev.dunlin.testkit.RespParser;
 import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.List;
 import javax.net.SocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /// A client that can break the rules of the protocol: it sends any bytes, and returns replies as they are on the wire.
 public final class RawConnection implements AutoCloseable {
@@ -68,7 +69,7 @@ public final class RawConnection implements AutoCloseable {
 
     /// {@return the next reply as it is on the wire, without line ends: `+OK`, `:1`, `$value`, `$-1`, `[$a $b]`}
     public String reply() {
-        return Io.get(() -> read());
+        return Io.get(() -> RespParser.read(in, RawConnection::text));
     }
 
     /// Reads this many replies, and ignores them.
@@ -118,50 +119,11 @@ public final class RawConnection implements AutoCloseable {
         return Io.get(this::untilClosed);
     }
 
-    private String read() throws IOException {
-        String line = line();
-        return switch (line.charAt(0)) {
-            case '$' -> {
-                int length = Integer.parseInt(line.substring(1));
-                if (length < 0) {
-                    yield line;
-                }
-                byte[] body = in.readNBytes(length);
-                if (body.length < length) {
-                    throw new EOFException();
-                }
-                line();
-                yield "$" + new String(body, ISO_8859_1);
-            }
-            case '*', '~', '>' -> elements(Integer.parseInt(line.substring(1)));
-            case '%' -> elements(2 * Integer.parseInt(line.substring(1)));
-            default -> line;
-        };
-    }
-
-    private String elements(int count) throws IOException {
-        if (count < 0) {
-            return "*-1";
+    private static String text(char type, @Nullable String text, List<String> elements) {
+        if (text == null) {
+            return type + "-1";
         }
-        var text = new StringBuilder("[");
-        for (int i = 0; i < count; i++) {
-            text.append(i == 0 ? "" : " ").append(read());
-        }
-        return text.append(']').toString();
-    }
-
-    private String line() throws IOException {
-        var bytes = new ByteArrayOutputStream();
-        int c;
-        while ((c = in.read()) != '\n') {
-            if (c < 0) {
-                throw new EOFException("closed after " + bytes.toString(ISO_8859_1));
-            }
-            if (c != '\r') {
-                bytes.write(c);
-            }
-        }
-        return bytes.toString(ISO_8859_1);
+        return "*%~>".indexOf(type) < 0 ? type + text : "[" + String.join(" ", elements) + "]";
     }
 
     @Override

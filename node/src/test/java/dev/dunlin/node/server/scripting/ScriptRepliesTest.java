@@ -57,8 +57,7 @@ class ScriptRepliesTest {
         client.call("HELLO", "3");
 
         assertThat(eval("return {verbatim_string={format='" + format + "', string='a'}}"))
-                .isEqualTo("=5");
-        assertThat(client.reply()).isEqualTo(written + ":a");
+                .isEqualTo("=" + written + ":a");
     }
 
     @Test
