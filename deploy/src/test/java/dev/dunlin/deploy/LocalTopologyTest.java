@@ -5,11 +5,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.deploy.LocalTopology.Pod;
+import dev.dunlin.testkit.RespParser;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.io.BufferedInputStream;
-import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -134,24 +133,9 @@ class LocalTopologyTest {
             socket.connect(new InetSocketAddress(pod.address(), PORT), 2_000);
             socket.setSoTimeout(5_000);
             socket.getOutputStream().write((command + "\r\n").getBytes(ISO_8859_1));
-            InputStream in = new BufferedInputStream(socket.getInputStream());
-            String head = line(in);
-            if (!head.startsWith("$")) {
-                return head;
-            }
-            return new String(
-                    in.readNBytes(Integer.parseInt(head, 1, head.length(), 10)), ISO_8859_1);
+            return RespParser.read(
+                    new BufferedInputStream(socket.getInputStream()),
+                    (type, text, _) -> type == '$' ? "" + text : type + text);
         }
-    }
-
-    private static String line(InputStream in) throws IOException {
-        var line = new StringBuilder();
-        for (int b = in.read(); b != '\n'; b = in.read()) {
-            if (b < 0) {
-                throw new EOFException("the node closed the connection");
-            }
-            line.append((char) b);
-        }
-        return line.toString().strip();
     }
 }

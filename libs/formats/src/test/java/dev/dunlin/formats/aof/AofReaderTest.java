@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.testkit.RespClient;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -22,11 +23,7 @@ class AofReaderTest {
     private record Reading(List<String> commands, long validBytes, boolean cutOff) {}
 
     static String command(String... words) {
-        var text = new StringBuilder("*" + words.length + "\r\n");
-        for (String word : words) {
-            text.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
-        }
-        return text.toString();
+        return RespClient.request((Object[]) words);
     }
 
     private static Reading read(byte[] file, int blockBytes) throws IOException {
