@@ -261,21 +261,21 @@ class RedisInteropTest {
     }
 
     /// Same as [Await#until], but a failure also shows how each node sees the cluster.
-    private void until(String what, Await.Condition condition) throws Exception {
-        try {
-            Await.until(what, condition);
-        } catch (AssertionError late) {
-            var told = new StringBuilder(String.valueOf(late.getMessage()));
-            for (BusNode node : nodes) {
-                told.append("\n\nour node ").append(node.id());
-                node.view().nodes().values().forEach(view -> told.append("\n").append(view));
-            }
-            for (RedisServer server : servers) {
-                told.append("\n\nredis ").append(server.port()).append("\n");
-                told.append(server.isAlive() ? server.call("cluster", "nodes") : "dead");
-            }
-            throw new AssertionError(told.toString(), late);
+    private void until(String what, Await.Condition condition) {
+        Await.until(what, Await.TIMEOUT_MS, condition, this::views);
+    }
+
+    private String views() throws IOException {
+        var views = new StringBuilder();
+        for (BusNode node : nodes) {
+            views.append("\n\nour node ").append(node.id());
+            node.view().nodes().values().forEach(view -> views.append("\n").append(view));
         }
+        for (RedisServer server : servers) {
+            views.append("\n\nredis ").append(server.port()).append("\n");
+            views.append(server.isAlive() ? server.call("cluster", "nodes") : "dead");
+        }
+        return views.toString();
     }
 
     private BusNode join() throws Exception {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Authority;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Io;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.Repetition;
@@ -27,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -226,25 +228,20 @@ class ImageIT {
     }
 
     /// Fails at once if a program ends. A failure shows the output of each pod.
-    private void await(String what, Await.Condition condition) throws IOException {
-        try {
-            Await.until(
-                    what,
-                    START_SECONDS * 1000L,
-                    () -> {
-                        assertThat(pods.values())
-                                .as("no program has ended")
-                                .allMatch(PodProcess::isAlive);
-                        return condition.holds();
-                    });
-        } catch (AssertionError failure) {
-            var outputs = new ArrayList<String>();
-            for (PodProcess pod : pods.values()) {
-                outputs.add(pod.output());
-            }
-            throw new AssertionError(
-                    "not so: " + what + "\n" + String.join("\n", outputs), failure);
-        }
+    private void await(String what, Await.Condition condition) {
+        Await.until(
+                what,
+                START_SECONDS * 1000L,
+                () -> {
+                    assertThat(pods.values())
+                            .as("no program has ended before: %s", what)
+                            .allMatch(PodProcess::isAlive);
+                    return condition.holds();
+                },
+                () ->
+                        pods.values().stream()
+                                .map(pod -> Io.get(pod::output))
+                                .collect(Collectors.joining("\n")));
     }
 
     private PodSpec controlPod() {

@@ -91,12 +91,8 @@ final class LocalTopology implements AutoCloseable {
     /// Waits until `condition` holds.
     ///
     /// @throws AssertionError with the ends of all logs when it does not within `seconds`
-    void await(String what, int seconds, Await.Condition condition) throws IOException {
-        try {
-            Await.until(what, seconds * 1000L, condition);
-        } catch (AssertionError late) {
-            throw new AssertionError(late.getMessage() + "\n" + logs(), late);
-        }
+    void await(String what, int seconds, Await.Condition condition) {
+        Await.until(what, seconds * 1000L, condition, this::logs);
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.cli.ClusterCtl;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Io;
 import dev.dunlin.testkit.Programs;
 import java.io.Closeable;
 import java.io.IOException;
@@ -50,12 +51,12 @@ final class Background implements Closeable {
 
     /// Fails with what it has printed, if it ends first or the time is over.
     void await(String what, Await.Condition condition) throws IOException {
-        try {
-            Await.until(what, () -> condition.holds() || !process.isAlive());
-            assertThat(process.isAlive()).as("it runs").isTrue();
-        } catch (AssertionError e) {
-            throw new AssertionError(e.getMessage() + "\n" + output(), e);
-        }
+        Await.until(
+                what,
+                Await.TIMEOUT_MS,
+                () -> condition.holds() || !process.isAlive(),
+                this::output);
+        assertThat(process.isAlive()).as(() -> "it runs\n" + Io.get(this::output)).isTrue();
     }
 
     /// Sends SIGTERM, and expects success. {@return all that it has printed}

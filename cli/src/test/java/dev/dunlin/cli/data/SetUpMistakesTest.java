@@ -58,11 +58,11 @@ class SetUpMistakesTest {
     }
 
     private void awaitReady() {
-        try {
-            Await.until("READY", TestServers.DEADLINE_MS, () -> checklist().status() == 0);
-        } catch (AssertionError e) {
-            throw new AssertionError(checklist().out(), e);
-        }
+        Await.until(
+                "READY",
+                TestServers.DEADLINE_MS,
+                () -> checklist().status() == 0,
+                () -> checklist().out());
     }
 
     private void restartEach() throws IOException {

@@ -195,22 +195,18 @@ final class LockedCluster implements AutoCloseable {
                                 .filter(sample ->
                                         metrics.indexOf("\ndunlin_controlplane_" + sample) < 0)
                                 .toList();
-        try {
-            Await.until(
-                    "the metrics have all samples",
-                    TIMEOUT_MS,
-                    () -> {
-                        metrics.replace(0, metrics.length(), page("/metrics").body());
-                        return missing.get().isEmpty();
-                    });
-        } catch (AssertionError e) {
-            throw new AssertionError(
-                    missing.get()
-                            + " are not in:\n"
-                            + metrics.toString()
-                                    .replaceAll("(?m)^(#.*|.*call_duration.*|.* 0\\.0)\n", ""),
-                    e);
-        }
+        Await.until(
+                "the metrics have all samples",
+                TIMEOUT_MS,
+                () -> {
+                    metrics.replace(0, metrics.length(), page("/metrics").body());
+                    return missing.get().isEmpty();
+                },
+                () ->
+                        missing.get()
+                                + " are not in:\n"
+                                + metrics.toString()
+                                        .replaceAll("(?m)^(#.*|.*call_duration.*|.* 0\\.0)\n", ""));
         return metrics.toString();
     }
 

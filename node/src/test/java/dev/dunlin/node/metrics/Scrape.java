@@ -14,16 +14,14 @@ record Scrape(String text) {
     /// {@return the first page on which a series has this value}
     static Scrape with(int port, String series, double value) {
         Scrape[] last = {new Scrape("")};
-        try {
-            Await.until(
-                    "the page that was expected",
-                    () -> {
-                        last[0] = of(port);
-                        return last[0].value(series) == value;
-                    });
-        } catch (AssertionError e) {
-            throw new AssertionError("the last page was:\n" + last[0].text, e);
-        }
+        Await.until(
+                "the page that was expected",
+                Await.TIMEOUT_MS,
+                () -> {
+                    last[0] = of(port);
+                    return last[0].value(series) == value;
+                },
+                () -> "the last page was:\n" + last[0].text);
         return last[0];
     }
 

@@ -222,13 +222,11 @@ public final class JudgedCluster implements AutoCloseable {
     /// {@return the status of a task when it has reached this state}
     public static String awaitTask(int port, String id, String state) {
         String command = "CLUSTER MIGRATION STATUS ID " + id;
-        try {
-            Await.until(
-                    "the task is " + state,
-                    () -> ask(port, command).contains("$state $" + state + " "));
-        } catch (AssertionError late) {
-            throw new AssertionError(ask(port, command), late);
-        }
+        Await.until(
+                "the task is " + state,
+                Await.TIMEOUT_MS,
+                () -> ask(port, command).contains("$state $" + state + " "),
+                () -> ask(port, command));
         return ask(port, command);
     }
 

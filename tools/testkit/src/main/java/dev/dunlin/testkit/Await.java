@@ -12,7 +12,7 @@ public final class Await {
     private static final long POLL_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(150);
 
     /// Below `repl-timeout`, so that no condition comes true only because that has expired.
-    private static final long TIMEOUT_MS = 50_000;
+    public static final long TIMEOUT_MS = 50_000;
 
     private Await() {}
 
@@ -48,9 +48,19 @@ public final class Await {
         }
     }
 
-    /// The same with a timeout of 50 s.
+    /// The same with [#TIMEOUT_MS].
     public static void until(String what, Condition condition) {
         until(what, TIMEOUT_MS, condition);
+    }
+
+    /// Waits as above, but a failure also shows `details`, such as a log.
+    public static void until(
+            String what, long timeoutMs, Condition condition, Io.Call<String> details) {
+        try {
+            until(what, timeoutMs, condition);
+        } catch (AssertionError failure) {
+            throw new AssertionError(failure.getMessage() + "\n" + Io.get(details), failure);
+        }
     }
 
     /// Fails as soon as `condition` does not hold; returns when it held for `durationMs`.
