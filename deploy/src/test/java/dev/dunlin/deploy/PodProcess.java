@@ -58,7 +58,7 @@ final class PodProcess implements AutoCloseable {
                                 .replace("/opt/dunlin", IMAGE.toString()));
 
         List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin/java").toString());
+        command.add(Programs.JAVA);
         // The image's Java has only these modules.
         command.add("--limit-modules");
         command.add(String.join(",", Files.readAllLines(Path.of("docker/java.modules"))));

@@ -27,7 +27,7 @@ final class Background implements Closeable {
                 Programs.builder(
                         List.of(
                                 Programs.words(
-                                        Path.of(System.getProperty("java.home"), "bin", "java"),
+                                        Programs.JAVA,
                                         "-XX:TieredStopAtLevel=1",
                                         "-XX:+UseSerialGC",
                                         "--enable-native-access=ALL-UNNAMED",

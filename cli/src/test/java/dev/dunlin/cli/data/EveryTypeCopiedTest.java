@@ -57,7 +57,7 @@ class EveryTypeCopiedTest {
         Programs.Result result =
                 Programs.result(
                         "",
-                        Path.of(System.getProperty("java.home"), "bin", "java"),
+                        Programs.JAVA,
                         "-cp",
                         classPath,
                         "dev.dunlin.node.type.TypeSample",

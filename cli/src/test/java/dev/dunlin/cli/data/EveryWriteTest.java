@@ -117,7 +117,7 @@ class EveryWriteTest {
         Programs.Result result =
                 Programs.result(
                         "",
-                        Path.of(System.getProperty("java.home"), "bin", "java"),
+                        Programs.JAVA,
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",
                         "-Dseed=" + seed,

@@ -33,7 +33,7 @@ class PairUpgradeTest {
     private static final long WAIT_MS = 180_000;
     private static final List<Object> PRESENT =
             List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java"),
+                    Programs.JAVA,
                     "-XX:TieredStopAtLevel=1",
                     "-XX:+UseSerialGC",
                     "-cp",

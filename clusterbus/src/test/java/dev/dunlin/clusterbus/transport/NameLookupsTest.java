@@ -109,7 +109,7 @@ class NameLookupsTest {
                 Programs.run(
                         Needs.namespace("--mount"),
                         List.of("sh", "-c", withHosts, hosts),
-                        Path.of(System.getProperty("java.home"), "bin", "java"),
+                        Programs.JAVA,
                         List.of("-cp", System.getProperty("java.class.path")),
                         Asker.class.getName(),
                         hosts);

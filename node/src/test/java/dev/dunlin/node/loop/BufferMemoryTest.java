@@ -10,7 +10,6 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;
 import io.netty.buffer.PooledByteBufAllocator;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +44,7 @@ class BufferMemoryTest {
         String output =
                 Programs.output(
                         "",
-                        Path.of(System.getProperty("java.home"), "bin", "java"),
+                        Programs.JAVA,
                         "@../bin/lib/node.options",
                         "-XX:MaxDirectMemorySize=8m",
                         "-XX:TieredStopAtLevel=1",

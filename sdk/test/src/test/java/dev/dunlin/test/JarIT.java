@@ -90,7 +90,7 @@ class JarIT {
 
     private static String run(Path dir, String... flags) throws Exception {
         List<String> command = new ArrayList<>(List.of(flags));
-        command.addFirst(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addFirst(Programs.JAVA);
         String classPath =
                 String.join(File.pathSeparator, JAR, home(Logger.class), home(User.class));
         command.addAll(List.of("-Djava.io.tmpdir=" + dir, "-cp", classPath, User.class.getName()));

@@ -69,7 +69,7 @@ public final class NodeProgram {
         Path cache = prepared.resolve("classes.aot");
         prepare(entries, prepared, cache);
         boolean ready = Files.exists(prepared.resolve("done"));
-        List<String> command = new ArrayList<>(List.of(java()));
+        List<String> command = new ArrayList<>(List.of(Programs.JAVA));
         command.addAll(FLAGS);
         command.addAll(jvmOptions);
         if (ready && Files.exists(cache)) {
@@ -85,10 +85,6 @@ public final class NodeProgram {
                     TARGET.resolve("test-node").resolve(Long.toHexString(fingerprint(entries)));
         }
         return Files.createDirectories(preparedFolder);
-    }
-
-    private static String java() {
-        return Path.of(System.getProperty("java.home"), "bin", "java").toString();
     }
 
     private static String join(List<Path> entries) {
@@ -164,7 +160,7 @@ public final class NodeProgram {
     }
 
     private static void record(List<Path> jars, Path prepared, Path cache) throws IOException {
-        List<String> command = new ArrayList<>(List.of(java()));
+        List<String> command = new ArrayList<>(List.of(Programs.JAVA));
         command.addAll(FLAGS);
         command.add("-Ddunlin.recordingRounds=" + RECORDING_ROUNDS);
         command.addAll(

@@ -4,6 +4,7 @@ package dev.dunlin.testkit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -12,6 +13,10 @@ import java.util.stream.Stream;
 ///
 /// A word is a text, a number, a path, or a list or an array of them.
 public final class Programs {
+    /// The Java that runs the test.
+    public static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
     private static final int SECONDS_MAX = 120;
 
     /// @param output all that was printed, errors too

@@ -108,7 +108,7 @@ class CleanupSmokeTest {
 
     private static Process orphanMaker(String environment) throws IOException {
         return Programs.builder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        Programs.JAVA,
                         "-Xmx64m",
                         "-XX:+UseSerialGC",
                         "-cp",
