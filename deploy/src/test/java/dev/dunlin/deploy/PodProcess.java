@@ -77,11 +77,7 @@ final class PodProcess implements AutoCloseable {
                             .replace("/etc/", folder + "/etc/")
                             .replaceFirst("^/data$", data.toString()));
         }
-        var builder =
-                Programs.builder(command)
-                        .directory(data.toFile())
-                        .redirectErrorStream(true)
-                        .redirectOutput(output.toFile());
+        var builder = Programs.builder(command).directory(data.toFile());
         // In a pod, the token of its service account takes the place of this file.
         builder.environment().put("KUBECONFIG", kubeconfig.toString());
         container.getEnv().stream()
@@ -91,7 +87,7 @@ final class PodProcess implements AutoCloseable {
                                 .put(
                                         variable.getName(),
                                         variable.getValue().replace("/etc/", folder + "/etc/")));
-        process = builder.start();
+        process = Programs.start(builder, output);
     }
 
     String address() {

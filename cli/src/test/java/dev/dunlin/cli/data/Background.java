@@ -25,19 +25,17 @@ final class Background implements Closeable {
         log = Files.createTempFile(temp, "clusterctl", ".log");
         ProcessBuilder builder =
                 Programs.builder(
-                        List.of(
-                                Programs.words(
-                                        Programs.JAVA,
-                                        "-XX:TieredStopAtLevel=1",
-                                        "-XX:+UseSerialGC",
-                                        "--enable-native-access=ALL-UNNAMED",
-                                        "--sun-misc-unsafe-memory-access=allow",
-                                        "-cp",
-                                        System.getProperty("java.class.path"),
-                                        ClusterCtl.class.getName(),
-                                        arguments)));
+                        Programs.JAVA,
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "--enable-native-access=ALL-UNNAMED",
+                        "--sun-misc-unsafe-memory-access=allow",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        ClusterCtl.class.getName(),
+                        arguments);
         builder.environment().putAll(variables);
-        process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        process = Programs.start(builder, log);
     }
 
     String output() throws IOException {

@@ -100,11 +100,7 @@ final class GuideCluster implements AutoCloseable {
     void start(int node) throws IOException {
         processes.put(
                 node,
-                Programs.builder(
-                                List.of(
-                                        Programs.words(
-                                                NodeProgram.command(List.of("-Xmx128m")),
-                                                "redis.conf")))
+                Programs.builder(NodeProgram.command(List.of("-Xmx128m")), "redis.conf")
                         .directory(file(node, "").toFile())
                         .redirectErrorStream(true)
                         .redirectOutput(

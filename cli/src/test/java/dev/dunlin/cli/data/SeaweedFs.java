@@ -43,30 +43,27 @@ final class SeaweedFs implements Closeable {
         List<Integer> ports = Ports.free(4);
         port = ports.getFirst();
         process =
-                Programs.builder(
-                                List.of(
-                                        Programs.words(
-                                                program.orElseThrow(),
-                                                "-logtostderr",
-                                                "server",
-                                                "-dir=" + folder,
-                                                "-ip=127.0.0.1",
-                                                "-master.peers=none",
-                                                "-master.telemetry=false",
-                                                "-master.volumeSizeLimitMB=64",
-                                                "-volume.max=32",
-                                                "-volume.minFreeSpace=0",
-                                                "-s3",
-                                                "-s3.config=" + users,
-                                                "-s3.port.iceberg=0",
-                                                "-s3.port=" + port,
-                                                "-master.port=" + ports.get(1),
-                                                "-volume.port=" + ports.get(2),
-                                                "-filer.port=" + ports.get(3))))
-                        .directory(folder.toFile())
-                        .redirectErrorStream(true)
-                        .redirectOutput(folder.resolve("log").toFile())
-                        .start();
+                Programs.start(
+                        Programs.builder(
+                                        program.orElseThrow(),
+                                        "-logtostderr",
+                                        "server",
+                                        "-dir=" + folder,
+                                        "-ip=127.0.0.1",
+                                        "-master.peers=none",
+                                        "-master.telemetry=false",
+                                        "-master.volumeSizeLimitMB=64",
+                                        "-volume.max=32",
+                                        "-volume.minFreeSpace=0",
+                                        "-s3",
+                                        "-s3.config=" + users,
+                                        "-s3.port.iceberg=0",
+                                        "-s3.port=" + port,
+                                        "-master.port=" + ports.get(1),
+                                        "-volume.port=" + ports.get(2),
+                                        "-filer.port=" + ports.get(3))
+                                .directory(folder.toFile()),
+                        folder.resolve("log"));
         try (HttpClient http = HttpClient.newHttpClient()) {
             HttpRequest create =
                     HttpRequest.newBuilder(

@@ -159,11 +159,8 @@ final class LockedCluster implements AutoCloseable {
     private void start(String name, List<String> command) throws IOException {
         Path home = Files.createDirectory(directory.resolve(name));
         processes.add(
-                Programs.builder(command)
-                        .directory(home.toFile())
-                        .redirectErrorStream(true)
-                        .redirectOutput(home.resolve("log").toFile())
-                        .start());
+                Programs.start(
+                        Programs.builder(command).directory(home.toFile()), home.resolve("log")));
     }
 
     /// {@return what redis-cli prints for `commands`, one a line}

@@ -215,7 +215,7 @@ class PairUpgradeTest {
 
     private Process start(Resources open, String log, Object program, Object[] arguments)
             throws IOException {
-        ProcessBuilder builder = Programs.builder(List.of(Programs.words(program, arguments)));
+        ProcessBuilder builder = Programs.builder(program, arguments);
         builder.environment().put("XDG_STATE_HOME", temp.toString());
         Process process =
                 builder.redirectErrorStream(true)

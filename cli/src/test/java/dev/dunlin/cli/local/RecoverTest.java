@@ -199,16 +199,14 @@ class RecoverTest {
         kill(List.of(primaries.getLast(), cluster.replicaOf(primaries.getLast())));
         int port = Ports.free();
         Process spare =
-                new ProcessBuilder(
-                                Programs.words(
+                Programs.start(
+                        Programs.builder(
                                         temp.resolve("dunlin-node"),
                                         Words.of(
-                                                "--cluster-enabled yes --cluster-node-timeout 2000 --port "
-                                                        + port)))
-                        .directory(Files.createDirectory(temp.resolve("spare")).toFile())
-                        .redirectErrorStream(true)
-                        .redirectOutput(temp.resolve("spare.log").toFile())
-                        .start();
+                                                "--cluster-enabled yes --cluster-node-timeout 2000 --port {}",
+                                                port))
+                                .directory(Files.createDirectory(temp.resolve("spare")).toFile()),
+                        temp.resolve("spare.log"));
         try {
             String address = "127.0.0.1:" + port;
             List<String> recover =

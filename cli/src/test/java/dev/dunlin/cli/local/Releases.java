@@ -28,14 +28,11 @@ final class Releases {
         if (!Files.exists(built)) {
             Files.createDirectories(home);
             Path log = home.resolve("build.log");
-            var build =
-                    Programs.builder("sh", "-c", BUILD, "sh", release, home)
-                            .redirectErrorStream(true)
-                            .redirectOutput(log.toFile());
+            var build = Programs.builder("sh", "-c", BUILD, "sh", release, home);
             build.environment().remove("DUNLIN_NO_BUILD");
             // The copy has no git history that would name its commit.
             build.environment().put("DUNLIN_COMMIT", release);
-            int status = build.start().waitFor();
+            int status = Programs.start(build, log).waitFor();
             assertThat(status).as(Files.readString(log)).isZero();
             Files.createFile(built);
         }

@@ -129,14 +129,13 @@ class MetricsTest {
             node.ready().get();
             ask(node, "GET", "a");
             Process exporter =
-                    Programs.builder(
+                    Programs.start(
+                            Programs.builder(
                                     program,
                                     "-include-system-metrics",
                                     "-redis.addr=127.0.0.1:" + node.port(),
-                                    "-web.listen-address=127.0.0.1:" + exporterPort)
-                            .redirectErrorStream(true)
-                            .redirectOutput(log.toFile())
-                            .start();
+                                    "-web.listen-address=127.0.0.1:" + exporterPort),
+                            log);
             try {
                 Scrape theirs = Scrape.with(exporterPort, "redis_up", 1);
                 Scrape ours = Scrape.with(port, "redis_up", 1);

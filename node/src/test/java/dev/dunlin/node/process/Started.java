@@ -42,11 +42,10 @@ final class Started implements AutoCloseable {
         command.addAll(
                 List.of("--port", "" + port, "--bind", "127.0.0.1", "--dir", dir.toString()));
         command.addAll(List.of(options.split(" ")));
-        var builder =
-                Programs.builder(command).redirectErrorStream(true).redirectOutput(output.toFile());
+        var builder = Programs.builder(command);
         builder.environment().remove("NOTIFY_SOCKET");
         builder.environment().putAll(environment);
-        process = builder.start();
+        process = Programs.start(builder, output);
     }
 
     /// Sends a command, as soon as the node on this port serves.

@@ -32,6 +32,11 @@ public final class Programs {
         return new ProcessBuilder(command);
     }
 
+    /// Starts a program that goes on running. Its output and its errors replace the file `log`.
+    public static Process start(ProcessBuilder program, Path log) throws IOException {
+        return program.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    }
+
     /// {@return the output of a program that must succeed}
     public static String run(Object... words) throws IOException {
         return succeed(builder(words), "");

@@ -35,11 +35,7 @@ public final class RedisServer implements AutoCloseable {
         Stream.of(MODULES.split(",", -1))
                 .filter(module -> !module.isEmpty())
                 .forEach(module -> command.add(List.of("--loadmodule", module)));
-        process =
-                Programs.builder(command, options)
-                        .redirectErrorStream(true)
-                        .redirectOutput(folder.resolve("redis.log").toFile())
-                        .start();
+        process = Programs.start(Programs.builder(command, options), folder.resolve("redis.log"));
         killer = new Thread(process::destroyForcibly);
         Runtime.getRuntime().addShutdownHook(killer);
         try {

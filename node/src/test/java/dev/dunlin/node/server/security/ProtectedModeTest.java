@@ -40,7 +40,8 @@ class ProtectedModeTest {
     }
 
     private Process start(Path log) throws IOException {
-        return Programs.builder(
+        return Programs.start(
+                Programs.builder(
                         Needs.namespace("--net"),
                         "sh",
                         "-c",
@@ -59,10 +60,8 @@ class ProtectedModeTest {
                         "--tls-port 7379",
                         "--tls-cert-file node.crt",
                         "--tls-key-file node.key",
-                        "--tls-ca-cert-file ca.crt")
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
+                        "--tls-ca-cert-file ca.crt"),
+                log);
     }
 
     private static void awaitReady(Process nodes, Path log) {

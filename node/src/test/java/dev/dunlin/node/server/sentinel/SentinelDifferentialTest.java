@@ -247,11 +247,9 @@ class SentinelDifferentialTest {
                 """
                         .formatted(port, folder, primary, TIMEOUT_MS, 2 * TIMEOUT_MS));
         Process process =
-                Programs.builder(
-                                Judge.REDIS_8_8.program().toString(), file.toString(), "--sentinel")
-                        .redirectErrorStream(true)
-                        .redirectOutput(folder.resolve("sentinel.log").toFile())
-                        .start();
+                Programs.start(
+                        Programs.builder(Judge.REDIS_8_8.program(), file, "--sentinel"),
+                        folder.resolve("sentinel.log"));
         opened.add(() -> process.destroyForcibly().waitFor());
         Await.until(
                 "the Sentinel has started",

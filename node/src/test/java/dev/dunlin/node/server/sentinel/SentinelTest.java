@@ -40,10 +40,8 @@ class SentinelTest {
                 sentinel failover-timeout pair 12000
                 """
                         .formatted(port, dir, primary));
-        return Programs.builder("redis-server", file.toString(), "--sentinel")
-                .redirectErrorStream(true)
-                .redirectOutput(dir.resolve("sentinel.log").toFile())
-                .start();
+        return Programs.start(
+                Programs.builder("redis-server", file, "--sentinel"), dir.resolve("sentinel.log"));
     }
 
     private static String ask(int port, String... words) {
