@@ -7,8 +7,8 @@ import dev.dunlin.testkit.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,16 +25,13 @@ class PlantedBugsTest {
     @MethodSource("patches")
     void givenAPlantedBug_whenAppliedToTheSources_thenItStillFits(Path patch, @TempDir Path dir)
             throws Exception {
-        Path output = dir.resolve("output");
-        Process git =
-                Programs.builder("git", "apply", "--check", patch.toString())
-                        .directory(Path.of("..").toFile())
-                        .redirectErrorStream(true)
-                        .redirectOutput(output.toFile())
-                        .start();
+        var git =
+                Programs.builder("git", "apply", "--check", patch)
+                        .directory(Path.of("..").toFile());
 
-        assertThat(git.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        assertThat(git.exitValue()).as("update %s: %s", patch, Files.readString(output)).isZero();
+        var result = Programs.finish(git, dir.resolve("output"), Duration.ofSeconds(60));
+
+        assertThat(result.status()).as("update %s: %s", patch, result.output()).isZero();
         assertThat(Files.readString(patch)).contains("\nBug: ", "\nOptions: --", "\n+++ b/");
     }
 }

@@ -7,11 +7,10 @@ import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import org.junit.jupiter.api.Test;
@@ -94,18 +93,9 @@ class JarIT {
         String classPath =
                 String.join(File.pathSeparator, JAR, home(Logger.class), home(User.class));
         command.addAll(List.of("-Djava.io.tmpdir=" + dir, "-cp", classPath, User.class.getName()));
-        Path output = dir.resolve("output");
-        Process process =
-                Programs.builder(command)
-                        .redirectErrorStream(true)
-                        .redirectOutput(output.toFile())
-                        .start();
-        try {
-            assertThat(process.waitFor(5, TimeUnit.MINUTES)).isTrue();
-        } finally {
-            process.destroyForcibly();
-        }
-        return Files.readString(output);
+        return Programs.finish(
+                        Programs.builder(command), dir.resolve("output"), Duration.ofMinutes(5))
+                .output();
     }
 
     private static String home(Class<?> type) throws Exception {

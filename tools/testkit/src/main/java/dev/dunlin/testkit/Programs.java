@@ -4,7 +4,9 @@ package dev.dunlin.testkit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -35,6 +37,31 @@ public final class Programs {
     /// Starts a program that goes on running. Its output and its errors replace the file `log`.
     public static Process start(ProcessBuilder program, Path log) throws IOException {
         return program.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    }
+
+    /// Runs a program without input until it ends. After `limit`, it is killed with its descendants, and the test fails.
+    ///
+    /// The output goes to the file `log`, because a pipe would stay open while a server that the program has started runs.
+    public static Result finish(ProcessBuilder program, Path log, Duration limit)
+            throws IOException, InterruptedException {
+        Process process = start(program, log);
+        try {
+            process.getOutputStream().close();
+            if (!process.waitFor(limit)) {
+                throw new AssertionError(
+                        "%s has not ended after %d s:%n%s"
+                                .formatted(
+                                        program.command(),
+                                        limit.toSeconds(),
+                                        Files.readString(log)));
+            }
+            return new Result(process.exitValue(), Files.readString(log));
+        } finally {
+            if (process.isAlive()) {
+                process.descendants().forEach(ProcessHandle::destroyForcibly);
+                process.destroyForcibly();
+            }
+        }
     }
 
     /// {@return the output of a program that must succeed}

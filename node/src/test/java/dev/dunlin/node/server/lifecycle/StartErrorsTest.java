@@ -10,19 +10,18 @@ import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What a person reads when the program cannot start. docs/operate/troubleshooting.md lists these messages.
 @SystemTest
 final class StartErrorsTest {
-    private static final int SECONDS_MAX = 60;
+    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @TempDir private Path dir;
 
@@ -81,18 +80,8 @@ final class StartErrorsTest {
         command.addAll(List.of("--port", Integer.toString(port), "--bind", "127.0.0.1"));
         command.addAll(List.of("--dir", dir.toString()));
         command.addAll(List.of(options));
-        Path output = dir.resolve("output");
-        Process process =
-                Programs.builder(command)
-                        .redirectErrorStream(true)
-                        .redirectOutput(output.toFile())
-                        .start();
-        try {
-            assertThat(process.waitFor(SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
-            assertThat(process.exitValue()).isEqualTo(1);
-            return Files.readString(output, StandardCharsets.UTF_8);
-        } finally {
-            process.destroyForcibly();
-        }
+        var result = Programs.finish(Programs.builder(command), dir.resolve("output"), LIMIT);
+        assertThat(result.status()).isEqualTo(1);
+        return result.output();
     }
 }
