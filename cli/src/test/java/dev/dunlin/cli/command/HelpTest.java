@@ -13,10 +13,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -259,23 +257,12 @@ class HelpTest {
         Files.writeString(script, result.out());
         Path program = Path.of("/usr/bin", shell);
         if (Files.isExecutable(program)) {
-            assertReads(program, script);
+            String noExecution = shell.equals("fish") ? "--no-execute" : "-n";
+            assertThat(Programs.run(program, noExecution, script)).isEmpty();
         } else if (shell.equals("zsh")) {
             // zsh is not installed, so only check that the braces are balanced.
             assertThat(result.out().chars().filter(c -> c == '{').count())
                     .isEqualTo(result.out().chars().filter(c -> c == '}').count());
         }
-    }
-
-    private static void assertReads(Path program, Path script) throws Exception {
-        String noExecution = program.endsWith("fish") ? "--no-execute" : "-n";
-        Process process =
-                Programs.builder(program.toString(), noExecution, script.toString())
-                        .redirectErrorStream(true)
-                        .start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
-        assertThat(process.exitValue()).as(output).isZero();
-        assertThat(output).isEmpty();
     }
 }

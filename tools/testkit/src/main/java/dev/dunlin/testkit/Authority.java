@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.testkit;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,15 +80,7 @@ public final class Authority {
     ///
     /// @param arguments separated by spaces
     public void openssl(String arguments) throws IOException {
-        Process process =
-                new ProcessBuilder(("openssl " + arguments).split(" ", -1))
-                        .directory(directory.toFile())
-                        .redirectErrorStream(true)
-                        .start();
-        process.getOutputStream().close();
-        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        if (process.onExit().join().exitValue() != 0) {
-            throw new IOException("openssl " + arguments + ": " + output);
-        }
+        var openssl = new ProcessBuilder(("openssl " + arguments).split(" ", -1));
+        Programs.succeed(openssl.directory(directory.toFile()), "");
     }
 }

@@ -13,7 +13,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A client library of another language, in a script that goes through the [FailoverStory] by itself. It prints `writing`, is
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 final class ScriptClient {
     private static final Path SOURCES = Path.of("src", "test", "clients");
     private static final Path INSTALLED = Path.of("target", "clients");
-    private static final int INSTALL_SECONDS = 120;
 
     private ScriptClient() {}
 
@@ -52,22 +50,10 @@ final class ScriptClient {
                     StandardCopyOption.REPLACE_EXISTING);
         }
         if (!done) {
-            Process npm =
+            var npm =
                     Programs.builder(
-                                    "npm",
-                                    "install",
-                                    "--no-package-lock",
-                                    "--no-audit",
-                                    "--no-fund")
-                            .directory(folder.toFile())
-                            .redirectErrorStream(true)
-                            .start();
-            npm.getOutputStream().close();
-            String said = new String(npm.getInputStream().readAllBytes(), UTF_8);
-            if (!npm.waitFor(INSTALL_SECONDS, TimeUnit.SECONDS) || npm.exitValue() != 0) {
-                npm.destroyForcibly();
-                throw new IOException("npm install in " + folder + ": " + said);
-            }
+                            "npm", "install", "--no-package-lock", "--no-audit", "--no-fund");
+            Programs.succeed(npm.directory(folder.toFile()), "");
         }
         return folder.resolve(script);
     }

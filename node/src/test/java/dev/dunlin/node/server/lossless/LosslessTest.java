@@ -258,7 +258,7 @@ class LosslessTest {
         cluster.ask(3, "CONFIG", "SET", "no-appendfsync-on-rewrite", "yes");
         // The rewrite cannot open a named pipe, and so cannot end, until the pipe has a reader.
         Path pipe = cluster.temporaryBase(3);
-        assertThat(Programs.builder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+        Programs.run("mkfifo", pipe);
         try (var writer = cluster.connect(0)) {
             cluster.run(List.of(3), "BGREWRITEAOF");
 
