@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.persistence.aof.SystemDisk;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Formation;
 import dev.dunlin.testkit.InfoField;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
@@ -20,6 +21,12 @@ import java.util.function.LongSupplier;
 
 /// Real nodes inside the test's process.
 public final class TestNodes {
+    /// Forms clusters of any nodes with a plain port, also of other processes.
+    public static final Formation FORMATION =
+            new Formation(
+                    (port, words) -> RawConnection.once(port, words).replaceFirst("^[+$]", ""),
+                    Await.TIMEOUT_MS);
+
     private TestNodes() {}
 
     /// Starts a node on loopback, on a free port.
@@ -81,7 +88,7 @@ public final class TestNodes {
 
     /// Makes the first three of six nodes primaries with all slots, and the others their replicas.
     public static List<Node> formCluster(List<Node> nodes) {
-        assignSlots(nodes, "0 5460", "5461 10922", "10923 16383");
+        FORMATION.form(ports(nodes), "0 5460", "5461 10922", "10923 16383");
         for (int i = 0; i < 3; i++) {
             beginToReplicate(nodes.get(i + 3), nodes.get(i));
         }
@@ -140,8 +147,7 @@ public final class TestNodes {
     }
 
     public static void beginToReplicate(Node replica, Node primary) {
-        String command = "CLUSTER REPLICATE " + id(primary);
-        Await.until("the replica accepts", () -> line(replica, command).equals("+OK"));
+        FORMATION.beginToReplicate(replica.port(), primary.port());
     }
 
     /// Begins to migrate a range of slots, and does not wait.
@@ -168,20 +174,13 @@ public final class TestNodes {
         for (int i = 0; i < ranges.length; i++) {
             nodes.add(clustered(dir.resolve("node" + i), (Object[]) directives));
         }
-        assignSlots(nodes, ranges);
+        FORMATION.form(ports(nodes), ranges);
         awaitUp(nodes, nodes.size());
         return nodes;
     }
 
-    /// Gives the first nodes a range each, and all nodes their own epoch. Then they meet.
-    private static void assignSlots(List<Node> nodes, String... ranges) {
-        for (int i = 0; i < nodes.size(); i++) {
-            if (i < ranges.length) {
-                line(nodes.get(i), "CLUSTER ADDSLOTSRANGE " + ranges[i]);
-            }
-            line(nodes.get(i), "CLUSTER SET-CONFIG-EPOCH " + (i + 1));
-        }
-        meet(nodes);
+    public static List<Integer> ports(List<Node> nodes) {
+        return nodes.stream().map(Node::port).toList();
     }
 
     /// @param primaries how many of the first nodes are primaries; the others are replicas
@@ -193,40 +192,9 @@ public final class TestNodes {
                                 && nodes.stream().skip(primaries).allMatch(TestNodes::isSynced));
     }
 
-    /// Introduces each node to each other one, because gossip would take up to half a node timeout. Sends MEET again if one was lost
-    /// on a busy machine.
+    /// See [Formation#meet].
     public static void meet(List<Node> nodes) {
-        long[] lastNs = {0};
-        Await.until(
-                "all nodes know each other",
-                () -> {
-                    if (System.nanoTime() - lastNs[0] > 3_000_000_000L) {
-                        lastNs[0] = System.nanoTime();
-                        for (int i = 1; i < nodes.size(); i++) {
-                            for (Node earlier : nodes.subList(0, i)) {
-                                introduce(nodes.get(i), earlier);
-                            }
-                        }
-                    }
-                    return nodes.stream().allMatch(node -> knowsExactly(node, nodes.size()));
-                });
-    }
-
-    private static void introduce(Node one, Node other) {
-        if (!lists(one, other)) {
-            ask(one, "CLUSTER", "MEET", "127.0.0.1", Integer.toString(other.port()));
-        } else if (!lists(other, one)) {
-            ask(other, "CLUSTER", "MEET", "127.0.0.1", Integer.toString(one.port()));
-        }
-    }
-
-    private static boolean lists(Node node, Node other) {
-        return ask(node, "CLUSTER", "NODES").contains(":" + other.port() + "@");
-    }
-
-    private static boolean knowsExactly(Node node, int count) {
-        String list = ask(node, "CLUSTER", "NODES");
-        return !list.contains("handshake") && list.lines().count() == count;
+        FORMATION.meet(ports(nodes));
     }
 
     public static boolean isOk(Node node) {
