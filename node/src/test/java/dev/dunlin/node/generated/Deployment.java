@@ -52,10 +52,7 @@ final class Deployment implements AutoCloseable {
         owner().primary.admin.require("CLUSTER ADDSLOTSRANGE 0 8191");
         other().primary.admin.require("CLUSTER ADDSLOTSRANGE 8192 16383");
         List<Node> members = servers.stream().skip(1).map(server -> server.node).toList();
-        for (int i = 0; i < members.size(); i++) {
-            TestNodes.line(members.get(i), "CLUSTER SET-CONFIG-EPOCH " + (i + 1));
-        }
-        TestNodes.meet(members);
+        TestNodes.FORMATION.form(TestNodes.ports(members));
         shards.forEach(shard -> TestNodes.beginToReplicate(shard.replica.node, shard.primary.node));
         Await.until("the cluster is up", () -> members.stream().allMatch(TestNodes::isOk));
         shards.forEach(Shard::awaitReplica);

@@ -84,15 +84,7 @@ public final class JudgedCluster implements AutoCloseable {
     public void form(int first, int second) {
         ok(first, "CLUSTER ADDSLOTSRANGE 0 8191");
         ok(second, "CLUSTER ADDSLOTSRANGE 8192 16383");
-        List<Integer> ports = List.copyOf(stops.keySet());
-        for (int i = 0; i < ports.size(); i++) {
-            ok(ports.get(i), "CLUSTER SET-CONFIG-EPOCH " + (i + 1));
-        }
-        for (int i = 0; i < ports.size(); i++) {
-            for (int earlier : ports.subList(0, i)) {
-                ok(ports.get(i), "CLUSTER MEET 127.0.0.1 " + earlier);
-            }
-        }
+        TestNodes.FORMATION.form(List.copyOf(stops.keySet()));
         awaitAgreement();
         awaitUp();
     }
@@ -135,13 +127,7 @@ public final class JudgedCluster implements AutoCloseable {
 
     public static void replicate(int replica, int primary) {
         ok(replica, "CLUSTER REPLICATE " + id(primary));
-        Await.until(
-                "the replica is in sync",
-                () ->
-                        info(replica, "master_link_status").equals("up")
-                                && isOk(replica)
-                                && ask(primary, "CLUSTER REPLICAS " + id(primary))
-                                        .contains(id(replica)));
+        TestNodes.FORMATION.awaitReplica(replica, primary);
     }
 
     public static void awaitReplicated(int primary, int replica) {

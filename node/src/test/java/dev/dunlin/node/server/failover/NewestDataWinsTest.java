@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.ServerProcess;
 import dev.dunlin.node.server.ServerProcess.Kind;
+import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Opened;
 import dev.dunlin.testkit.SystemTest;
@@ -36,16 +37,8 @@ class NewestDataWinsTest {
         primary.speedUpGossip();
         replica.speedUpGossip();
         primary.ask("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
-        replica.ask("CLUSTER", "MEET", "127.0.0.1", Integer.toString(primary.port()));
-        Await.until(
-                "it follows",
-                () -> replica.ask("CLUSTER", "REPLICATE", primary.id()).equals("+OK"));
-        Await.until(
-                "the shard is whole",
-                () ->
-                        serves(primary)
-                                && replica.info("master_link_status").equals("up")
-                                && primary.ask("CLUSTER", "NODES").contains("slave"));
+        TestNodes.FORMATION.addReplica(replica.port(), primary.port());
+        Await.until("the primary serves", () -> serves(primary));
         primary.restoreNodeTimeout();
         replica.restoreNodeTimeout();
         try (var client = new RawConnection(primary.port())) {
