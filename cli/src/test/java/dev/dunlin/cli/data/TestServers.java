@@ -8,6 +8,7 @@ import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.cli.Cli;
 import dev.dunlin.cli.local.DunlinNode;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Formation;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.NodeProgram;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /// Real servers for a test: one alone, or a cluster of primaries.
 final class TestServers implements Closeable {
@@ -101,23 +103,10 @@ final class TestServers implements Closeable {
                 NodeProgram.command(List.of("-Xmx128m")),
                 0,
                 List.of(Programs.words("--cluster-enabled", "yes", options)));
-        flock.join().at(0, "CLUSTER", "MEET", "127.0.0.1", primary.port(0));
-        String id = primary.at(0, "CLUSTER", "MYID");
-        Await.until(
-                "it is a replica",
-                DEADLINE_MS,
-                () -> flock.at(0, "CLUSTER", "REPLICATE", id).equals("OK"));
-        flock.at(0, "READONLY");
-        Await.until(
-                "it serves",
-                DEADLINE_MS,
-                () ->
-                        flock.at(0, "INFO", "replication").contains("master_link_status:up")
-                                && flock.at(0, "CLUSTER", "INFO").contains("cluster_state:ok"));
-        Await.until(
-                "its primary lists it",
-                DEADLINE_MS,
-                () -> !primary.at(0, "CLUSTER", "REPLICAS", id).isEmpty());
+        flock.join().at(0, "READONLY");
+        Formation.Client both =
+                (port, words) -> (port == flock.port(0) ? flock : primary).at(0, (Object[]) words);
+        new Formation(both, DEADLINE_MS).addReplica(flock.port(0), primary.port(0));
         return flock;
     }
 
@@ -205,18 +194,10 @@ final class TestServers implements Closeable {
     }
 
     private void formCluster() throws Exception {
-        for (int node = 0; node < size; node++) {
-            at(node, "CLUSTER", "SET-CONFIG-EPOCH", node + 1);
-            at(
-                    node,
-                    "CLUSTER",
-                    "ADDSLOTSRANGE",
-                    Math.ceilDiv(node * Slot.COUNT, size),
-                    Math.ceilDiv((node + 1) * Slot.COUNT, size) - 1);
-            for (int other = 0; other < node; other++) {
-                at(node, "CLUSTER", "MEET", "127.0.0.1", port(other));
-            }
-        }
+        new Formation((port, words) -> at(port - firstPort, (Object[]) words), DEADLINE_MS)
+                .form(
+                        IntStream.range(0, size).mapToObj(this::port).toList(),
+                        Formation.evenRanges(size));
         Await.until(
                 "the cluster is up",
                 DEADLINE_MS,
