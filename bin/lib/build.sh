@@ -65,9 +65,7 @@ build_if_stale() {
   fi
   mkdir -p "$root/.dunlin"
   (
-    if command -v flock >/dev/null 2>&1; then
-      flock 9
-    fi
+    take_lock
     all_fresh "$@" && exit 0
     jdk=$(find_jdk) || exit 1
     echo "dunlin: building $* (once, and after a change of the sources) ..." >&2

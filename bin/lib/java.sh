@@ -24,7 +24,21 @@ first_java() {
       return 0
     fi
   done
-  home=$(command -v java) && home=$(readlink -f "$home") && "$1" "${home%/bin/java}" && printf '%s\n' "${home%/bin/java}"
+  home=$(command -v java) || return 1
+  while [ -L "$home" ]; do
+    link=$(readlink "$home")
+    case $link in /*) home=$link ;; *) home=${home%/*}/$link ;; esac
+  done
+  home=$(CDPATH='' cd -P "${home%/*}/.." && pwd) && "$1" "$home" && printf '%s\n' "$home"
+}
+
+# Waits for an exclusive lock on file descriptor 9, which holds until that is closed. macOS has Perl, but no flock.
+take_lock() {
+  if command -v flock >/dev/null 2>&1; then
+    flock 9
+  elif command -v perl >/dev/null 2>&1; then
+    perl -MFcntl=:flock -e 'flock(STDOUT, LOCK_EX) or die "cannot lock: $!\n"' >&9
+  fi
 }
 
 # Whether a folder holds a Java that runs Dunlin; sets $feature to its version. `java -version` would cost half as much as a start.
@@ -112,9 +126,7 @@ record_cache() (
   stem=${cache%-*}
   mkdir -p "${cache%/*}"
   exec 9>"$stem.lock"
-  if command -v flock >/dev/null 2>&1; then
-    flock 9
-  fi
+  take_lock
   ! is_current || return 0
   echo "$program: preparing for fast starts (once) ..." >&2
   rm -f "$cache"
