@@ -495,6 +495,41 @@
         </plugins>
       </build>
     </profile>
+    <!-- Error Prone, NullAway and javac's lints: mvn -Plint test-compile. The gate runs the same script, which has all their settings. -->
+    <profile>
+      <id>lint</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <version>3.5.1</version>
+            <executions>
+              <execution>
+                <id>lint</id>
+                <phase>test-compile</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${maven.multiModuleProjectDirectory}/bin/lib/lint-java</executable>
+                  <classpathScope>test</classpathScope>
+                  <arguments>
+                    <argument>--module</argument>
+                    <argument>${project.basedir}</argument>
+                    <classpath/>
+                  </arguments>
+                  <environmentVariables>
+                    <!-- The script downloads the linters with this Maven, which may be the wrapper's. -->
+                    <PATH>${maven.home}/bin:${env.PATH}</PATH>
+                  </environmentVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- bin/dev verify with all repetition. -->
     <profile>
       <id>long</id>
