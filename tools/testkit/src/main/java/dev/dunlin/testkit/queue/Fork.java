@@ -67,11 +67,13 @@ final class Fork implements Closeable {
     }
 
     /// @param report is written if a test fails
+    /// @param xml is written unless the tags exclude all tests of the class
     /// @throws IOException if the JVM has ended
-    Counts run(String name, Path report) throws IOException {
+    Counts run(String name, Path report, Path xml) throws IOException {
         var out = new DataOutputStream(socket.getOutputStream());
         out.writeUTF(name);
         out.writeUTF(report.toString());
+        out.writeUTF(xml.toString());
         var in = new DataInputStream(socket.getInputStream());
         return new Counts(in.readLong(), in.readLong(), in.readLong());
     }

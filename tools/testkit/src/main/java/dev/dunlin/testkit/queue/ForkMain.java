@@ -19,7 +19,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/// The program of a [Fork]. It reads a class's name and the path of its report, runs it, and replies with the [Counts].
+/// The program of a [Fork]. It reads a class's name and the paths of its reports, runs it, and replies with the [Counts].
 ///
 /// It uses a socket, because the tests' child processes may inherit the standard streams.
 public final class ForkMain {
@@ -50,14 +50,18 @@ public final class ForkMain {
         while (true) {
             String name = in.readUTF();
             Path report = Path.of(in.readUTF());
+            Path xml = Path.of(in.readUTF());
             System.out.println("== " + name);
+            var xmlReport = new XmlReport(name);
             var listener = new SummaryGeneratingListener();
             launcher.execute(
                     LauncherDiscoveryRequestBuilder.request()
                             .selectors(selectClass(name))
                             .filters(TagFilter.includeTags(tags))
                             .build(),
-                    listener);
+                    listener,
+                    xmlReport);
+            xmlReport.write(xml);
             TestExecutionSummary summary = listener.getSummary();
             if (summary.getTotalFailureCount() > 0) {
                 try (var writer = new PrintWriter(Files.newBufferedWriter(report))) {

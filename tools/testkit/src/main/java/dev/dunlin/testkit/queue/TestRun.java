@@ -13,7 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/// Runs one tier of the tests in several JVMs, and prints a line for each class. bin/lib/tests starts it.
+/// Runs one tier of the tests in several JVMs, with a line of output and an [XmlReport] for each class. bin/lib/tests starts it.
 ///
 /// @param tier names the output files
 /// @param tags a tag expression of JUnit
@@ -71,7 +71,7 @@ public record TestRun(String tier, String tags, List<String> properties, PrintSt
                 name = next.get();
                 Path report = module.reports().resolve(tier + "-" + name + ".txt");
                 long startNs = System.nanoTime();
-                Counts result = fork.run(name, report);
+                Counts result = fork.run(name, report, xmlPath(module, name));
                 counts = counts.plus(result);
                 if (!result.equals(Counts.NONE)) {
                     long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs);
@@ -83,8 +83,23 @@ public record TestRun(String tier, String tags, List<String> properties, PrintSt
             }
         } catch (IOException e) {
             out.printf("FAILED: the JVM of %s was lost (%s); see %s%n", name, e, output);
+            reportLostJvm(module, name, new IOException("the JVM was lost; see " + output, e));
             return counts.plus(Counts.ONE_FAILED);
         }
         return counts;
+    }
+
+    /// The report has its own file, because a JVM can also fail after its last class has written one.
+    private void reportLostJvm(TestModule module, String name, IOException failure) {
+        try {
+            XmlReport.ofLostJvm(name, failure).write(xmlPath(module, name + "-jvm"));
+        } catch (IOException e) {
+            out.printf("The XML report of %s was not written: %s%n", name, e);
+        }
+    }
+
+    /// CI systems look for `TEST-*.xml`. The name has the tier, because a class can have tests in both.
+    private Path xmlPath(TestModule module, String name) {
+        return module.reports().resolve("TEST-" + tier + "-" + name + ".xml");
     }
 }

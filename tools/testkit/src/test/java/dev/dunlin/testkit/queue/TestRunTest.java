@@ -13,10 +13,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import javax.xml.xpath.XPathFactory;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.xml.sax.InputSource;
 
 class TestRunTest {
     @TempDir private Path temp;
@@ -65,6 +70,27 @@ class TestRunTest {
         }
     }
 
+    static class Reported {
+        @ParameterizedTest
+        @ValueSource(strings = {"a", "b"})
+        void passes(String ignored) {}
+
+        @Test
+        @Disabled("not today")
+        void isDisabled() {}
+
+        @Test
+        void throwsBinaryText() {
+            throw new IllegalStateException("<&\"é" + (char) 0);
+        }
+    }
+
+    static class OtherTier {
+        @Test
+        @Tag("system")
+        void passes() {}
+    }
+
     private TestModule module(int forks, String... classes) {
         var options =
                 List.of(
@@ -87,8 +113,37 @@ class TestRunTest {
                 .all(new ClassQueue(List.of(module), List.of()), 1);
     }
 
+    private String xml(String report, String xpath) throws Exception {
+        Path file = temp.resolve("target/surefire-reports/TEST-quick-" + report + ".xml");
+        return XPathFactory.newInstance()
+                .newXPath()
+                .evaluate(xpath, new InputSource(file.toUri().toString()));
+    }
+
     @Test
-    void givenEachKindOfFailure_whenRun_thenEachIsCountedAndLaterClassesRun() {
+    void givenEachKindOfResult_whenRun_thenTheXmlReportsHaveIt() throws Exception {
+        String mixed = Mixed.class.getName();
+        String reported = Reported.class.getName();
+        String totals = "concat(/*/@tests, ' ', /*/@failures, ' ', /*/@errors, ' ', /*/@skipped)";
+
+        run(module(1, mixed, reported, OtherTier.class.getName()), "-Duser.language=de");
+
+        assertThat(xml(mixed, totals)).isEqualTo("3 1 0 1");
+        assertThat(xml(mixed, "/testsuite/@time")).matches("\\d+\\.\\d{3}");
+        assertThat(xml(mixed, "//testcase[@name='passes']/@classname")).isEqualTo(mixed);
+        assertThat(xml(mixed, "//testcase[@name='fails']/failure"))
+                .contains("planted in a test", "Mixed.fails(");
+        assertThat(xml(mixed, "//skipped/@message")).isEqualTo("a program");
+        assertThat(xml(reported, totals)).isEqualTo("4 0 1 1");
+        assertThat(xml(reported, "count(//testcase[@name='passes(String)[2]'])")).isEqualTo("1");
+        assertThat(xml(reported, "//skipped/@message")).isEqualTo("not today");
+        assertThat(xml(reported, "//error/@message")).isEqualTo("<&\"é?");
+        assertThat(temp.resolve("target/surefire-reports"))
+                .isDirectoryNotContaining("glob:**OtherTier*");
+    }
+
+    @Test
+    void givenEachKindOfFailure_whenRun_thenEachIsCountedAndLaterClassesRun() throws Exception {
         Counts counts =
                 run(
                         module(
@@ -102,6 +157,8 @@ class TestRunTest {
         assertThat(printed.toString(UTF_8))
                 .containsSubsequence(
                         "Crashing was lost", "planted in a set-up", "planted in a test", "Missing");
+        assertThat(xml(Crashing.class.getName() + "-jvm", "//error/@message")).contains("was lost");
+        assertThat(xml(BrokenSetUp.class.getName(), "//failure")).contains("planted in a set-up");
     }
 
     @Test
