@@ -9,6 +9,7 @@ import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -55,6 +56,7 @@ class HttpPortTest {
     @ParameterizedTest
     @ValueSource(strings = {"io_uring", "epoll", "nio"})
     void givenANodeAlone_whenAsked_thenItIsAliveAndReady(String transport) throws Exception {
+        Needs.transport(transport);
         try (Node _ = start("io-transport", transport)) {
             assertThat(get("/live")).isEqualTo(OK + " | alive\n");
             Await.until("ready", () -> get("/ready").equals(OK + " | ready\n"));

@@ -3,6 +3,7 @@ package dev.dunlin.node.warmup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Needs;
 import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ class TimeSliceTest {
 
     @Test
     void givenAThread_whenItsSliceIsSet_thenTheKernelShowsIt() throws Exception {
+        Needs.linux();
         var check = new FutureTask<Void>(TimeSliceTest::setAndCheck);
         // A thread of its own, because it cannot get its priority back.
         Thread.ofPlatform().name("sliced").start(check);

@@ -26,9 +26,16 @@ public final class Needs {
         that(obstacle.isEmpty(), obstacle.orElse(""));
     }
 
-    /// For /proc, and for loopback addresses other than 127.0.0.1.
+    /// For /proc, epoll and other system calls of Linux, and for loopback addresses other than 127.0.0.1.
     public static void linux() {
         that(OS.LINUX.isCurrentOs(), "Linux");
+    }
+
+    /// @param name a value of the directive `io-transport`
+    public static void transport(String name) {
+        if (name.equals("epoll") || name.equals("io_uring")) {
+            linux();
+        }
     }
 
     /// {@return the path of a program} Redis's programs are those of version 7.0; [Judge] has the others.
@@ -61,6 +68,7 @@ public final class Needs {
     ///
     /// Root gets no user namespace, in which it could not read a checkout in another user's home.
     public static List<String> namespace(String kind) throws IOException {
+        linux();
         List<String> words =
                 isRoot() ? List.of("unshare", kind) : List.of("unshare", "--map-root-user", kind);
         that(Programs.result("", words, "true").status() == 0, "the right to run " + words);

@@ -3,6 +3,7 @@ package dev.dunlin.node.persistence.aof;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Needs;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ class LargeFileDeletionTest {
     @Test
     void givenALargeFile_whenDeleted_thenTheCallerDoesNotFreeItsSpace(@TempDir Path folder)
             throws IOException {
+        Needs.linux();
         Path file = folder.toRealPath().resolve("base.rdb");
         try (var sparse = new RandomAccessFile(file.toFile(), "rw")) {
             sparse.setLength(SystemDisk.FREED_LATER_BYTES_MIN);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.TestShard;
+import dev.dunlin.testkit.Needs;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -18,6 +19,7 @@ class HalfClosedClientsTest {
 
     @Test
     void givenEpoll_whenTheInputEndsBeforeItIsRelayed_thenTheClientIsAnswered() throws Exception {
+        Needs.linux();
         shard.form(dir, 10_000, _ -> List.of("io-transport epoll"));
 
         for (int i = 0; i < 20; i++) {

@@ -10,6 +10,7 @@ import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Needs;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,6 +37,7 @@ class LongRepliesTest {
 
     @BeforeEach
     void start() throws Exception {
+        Needs.transport(transport);
         node = TestNodes.start(dir, "io-transport", transport, "appendonly yes");
         client = new RawConnection(node.port());
         Await.until("the end of loading", () -> client.call("PING").equals("+PONG"));

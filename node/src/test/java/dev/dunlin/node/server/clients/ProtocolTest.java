@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.Opened;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
@@ -32,6 +33,7 @@ class ProtocolTest {
     @ValueSource(strings = {"io_uring", "epoll", "nio"})
     void givenEachTransport_whenCommandsArePipelined_thenAllAreAnsweredInOrder(String transport)
             throws Exception {
+        Needs.transport(transport);
         try (Node other = TestNodes.start(dir.resolve(transport), "io-transport", transport);
                 var c = new RawConnection(other.port())) {
             var request = new StringBuilder();

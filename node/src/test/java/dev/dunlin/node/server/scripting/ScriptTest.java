@@ -11,6 +11,7 @@ import dev.dunlin.node.server.ServerProcess;
 import dev.dunlin.node.server.ServerProcess.Kind;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.SystemTest;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -44,6 +45,7 @@ class ScriptTest {
     @ValueSource(strings = {"io_uring", "epoll", "nio"})
     void givenAScriptThatNeverEnds_whenOthersAsk_thenTheyHearBusyAndCanEndIt(String transport)
             throws Exception {
+        Needs.transport(transport);
         try (Node node =
                         TestNodes.start(dir, "io-transport", transport, "busy-reply-threshold 50");
                 var script = new RawConnection(node.port());

@@ -4,6 +4,7 @@ package dev.dunlin.benchmarks.os;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.testkit.Needs;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,7 @@ class ProcTest {
 
     @Test
     void givenThisProcess_whenAsked_thenItHasUsedCpuAndMemory() throws IOException {
+        Needs.linux();
         long pid = ProcessHandle.current().pid();
 
         assertThat(ProcessCpu.of(pid).nanosSince(new ProcessCpu(Map.of()))).isPositive();

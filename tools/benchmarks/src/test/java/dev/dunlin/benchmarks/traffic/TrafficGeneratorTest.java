@@ -23,6 +23,7 @@ class TrafficGeneratorTest {
     @AutoClose private final ServerProcess redis;
 
     TrafficGeneratorTest() throws IOException, InterruptedException {
+        Needs.linux();
         redis =
                 ServerProcess.start(
                         ServerSpec.parse("redis=" + Needs.program("redis-server")), Pinning.none());
