@@ -38,6 +38,7 @@ not_in_nav: |
   /docs/*.md
   /docs/adr/0*
   /chaos-tests/
+  /SECURITY.md
   /deploy/README.md
   /deploy/terraform/examples/
   /tools/
