@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.backup;
 
+import dev.dunlin.base.cluster.Fields;
 import dev.dunlin.base.cluster.KnownCopy;
 import dev.dunlin.base.cluster.RestartLoss;
 import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.base.feed.Fields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

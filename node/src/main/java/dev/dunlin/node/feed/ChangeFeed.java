@@ -5,12 +5,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.base.cluster.Ids;
+import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedMarks;
 import dev.dunlin.base.feed.FeedNotes;
 import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.base.feed.FeedTransfer;
-import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.PartnerAnswer;
 import dev.dunlin.base.feed.StandbyPosition;

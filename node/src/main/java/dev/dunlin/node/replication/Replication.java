@@ -2,8 +2,8 @@
 package dev.dunlin.node.replication;
 
 import dev.dunlin.base.cluster.HistoryStamp;
+import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.NodeId;
-import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.clusterbus.model.ClusterView;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;

@@ -2,7 +2,7 @@
 package dev.dunlin.node.replication;
 
 import dev.dunlin.base.cluster.HistoryStamp;
-import dev.dunlin.base.feed.LogPosition;
+import dev.dunlin.base.cluster.LogPosition;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.OptionalLong;

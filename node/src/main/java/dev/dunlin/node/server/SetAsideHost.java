@@ -2,8 +2,8 @@
 package dev.dunlin.node.server;
 
 import dev.dunlin.base.cluster.DataLineage;
+import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.node.backup.DataTime;
 import dev.dunlin.node.cluster.ClusterMember;

@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNull;
 
 import dev.dunlin.backup.feed.FeedPosition;
 import dev.dunlin.backup.feed.FeedRules;
+import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.base.feed.LogPosition;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

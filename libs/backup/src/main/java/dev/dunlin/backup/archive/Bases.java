@@ -9,7 +9,7 @@ import dev.dunlin.backup.run.Notices;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.store.Store;
-import dev.dunlin.base.feed.LogPosition;
+import dev.dunlin.base.cluster.LogPosition;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.feed;
 
+import dev.dunlin.base.cluster.Fields;
+import dev.dunlin.base.cluster.SlotOrigin;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.base.feed.FeedTransfer;
-import dev.dunlin.base.feed.Fields;
 import dev.dunlin.base.feed.Pairing;
-import dev.dunlin.base.feed.SlotOrigin;
 import dev.dunlin.base.feed.StandbyPosition;
 import java.util.List;
 import java.util.SortedMap;

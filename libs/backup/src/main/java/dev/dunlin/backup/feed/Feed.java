@@ -2,10 +2,10 @@
 package dev.dunlin.backup.feed;
 
 import dev.dunlin.base.Invariant;
+import dev.dunlin.base.cluster.LogPosition;
+import dev.dunlin.base.cluster.SlotOrigin;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedState;
-import dev.dunlin.base.feed.LogPosition;
-import dev.dunlin.base.feed.SlotOrigin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.feed;
 
+import dev.dunlin.base.cluster.Fields;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedState;
-import dev.dunlin.base.feed.Fields;
 
 /// How far one feed has been read.
 ///

@@ -3,12 +3,12 @@ package dev.dunlin.backup.feed;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.dunlin.base.cluster.LogPosition;
+import dev.dunlin.base.cluster.SlotOrigin;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.base.feed.FeedTransfer;
-import dev.dunlin.base.feed.LogPosition;
-import dev.dunlin.base.feed.SlotOrigin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.feed;
 
+import dev.dunlin.base.cluster.Fields;
 import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.base.feed.Fields;
 import java.util.List;
 
 /// Slots that lack keys in the source itself, because that is a standby whose copy of them has not ended.

@@ -8,7 +8,7 @@ import dev.dunlin.backup.run.Task;
 import dev.dunlin.backup.server.LogLink;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.cluster.HostPort;
-import dev.dunlin.base.feed.LogPosition;
+import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.formats.replication.ProtocolViolation;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.feed;
 
+import dev.dunlin.base.cluster.LogPosition;
+import dev.dunlin.base.cluster.SlotOrigin;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedState;
-import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.base.feed.SlotBreak;
-import dev.dunlin.base.feed.SlotOrigin;
 import java.util.Map;
 
 /// Decides whether a copy would replace writes that the source has lost (ADR 71).

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.feed;
 
+import dev.dunlin.base.cluster.Fields;
 import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.base.feed.Fields;
 
 /// Slots that follow no feed at present.
 ///

@@ -2,8 +2,8 @@
 package dev.dunlin.backup.load;
 
 import dev.dunlin.backup.run.Progress;
+import dev.dunlin.base.cluster.SlotOrigin;
 import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.base.feed.SlotOrigin;
 import java.io.IOException;
 import java.util.List;
 

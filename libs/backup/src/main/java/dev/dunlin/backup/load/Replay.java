@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.backup.log.CommandText;
 import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.Slot;
-import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.rdb.JsonRecord;
 import dev.dunlin.formats.rdb.RdbLimits;

@@ -3,8 +3,8 @@ package dev.dunlin.backup.standby;
 
 import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.base.cluster.Fields;
 import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.base.feed.Fields;
 import java.time.Instant;
 import java.util.OptionalLong;
 import java.util.stream.Stream;

@@ -3,10 +3,10 @@ package dev.dunlin.backup.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.cluster.LogPosition;
+import dev.dunlin.base.cluster.SlotOrigin;
 import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.base.feed.Pairing;
-import dev.dunlin.base.feed.SlotOrigin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.feed;
 
+import dev.dunlin.base.cluster.LogPosition;
+import dev.dunlin.base.cluster.SlotOrigin;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.base.feed.FeedTransfer;
-import dev.dunlin.base.feed.LogPosition;
-import dev.dunlin.base.feed.SlotOrigin;
 import dev.dunlin.base.feed.StandbyPosition;
 import java.util.ArrayList;
 import java.util.HashSet;

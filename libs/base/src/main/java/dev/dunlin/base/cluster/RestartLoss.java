@@ -3,7 +3,6 @@ package dev.dunlin.base.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.base.feed.Fields;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.time.Instant;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.cluster;
 
-import dev.dunlin.base.feed.Fields;
-import dev.dunlin.base.feed.LogPosition;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.feed;
 
+import dev.dunlin.base.cluster.Fields;
+import dev.dunlin.base.cluster.SlotOrigin;
 import dev.dunlin.base.cluster.SlotSet;
 import java.util.List;
 import java.util.stream.Stream;

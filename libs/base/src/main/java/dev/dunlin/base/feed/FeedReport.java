@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.feed;
 
+import dev.dunlin.base.cluster.Fields;
 import dev.dunlin.base.cluster.Ids;
 import dev.dunlin.base.cluster.SlotSet;
 

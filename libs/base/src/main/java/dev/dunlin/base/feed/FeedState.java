@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.feed;
 
+import dev.dunlin.base.cluster.Fields;
 import dev.dunlin.base.cluster.HistoryStamp;
+import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.SlotSet;
 import java.util.List;
 import java.util.stream.Stream;

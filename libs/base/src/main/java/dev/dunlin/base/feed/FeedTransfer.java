@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.feed;
 
+import dev.dunlin.base.cluster.Fields;
 import dev.dunlin.base.cluster.SlotSet;
 
 /// Says that two logs have the same data for some slots: one where it stops owning them, and one where it begins to.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.feed;
 
+import dev.dunlin.base.cluster.Fields;
 import java.util.Locale;
 
 /// The part that a shard has in a pair of an active cluster and its standby.

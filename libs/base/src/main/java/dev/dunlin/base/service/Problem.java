@@ -3,7 +3,7 @@ package dev.dunlin.base.service;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.base.feed.Fields;
+import dev.dunlin.base.cluster.Fields;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.stream.Stream;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.service;
 
-import dev.dunlin.base.feed.Fields;
+import dev.dunlin.base.cluster.Fields;
 import java.util.Optional;
 
 /// A report as a node keeps it. The times are Unix times by that node's clock.

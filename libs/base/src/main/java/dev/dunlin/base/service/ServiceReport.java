@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.service;
 
-import dev.dunlin.base.feed.Fields;
+import dev.dunlin.base.cluster.Fields;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;

@@ -4,6 +4,8 @@ package dev.dunlin.base.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.dunlin.base.cluster.LogPosition;
+import dev.dunlin.base.cluster.SlotOrigin;
 import dev.dunlin.base.cluster.SlotSet;
 import java.io.IOException;
 import java.nio.file.Files;

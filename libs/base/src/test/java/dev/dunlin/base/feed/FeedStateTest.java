@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.dunlin.base.cluster.HistoryStamp;
+import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.SlotSet;
 import java.util.Map;
 import java.util.SplittableRandom;

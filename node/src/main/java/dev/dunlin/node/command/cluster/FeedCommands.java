@@ -16,13 +16,13 @@ import static dev.dunlin.node.command.args.Flag.STALE;
 
 import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.Ids;
+import dev.dunlin.base.cluster.SlotOrigin;
 import dev.dunlin.base.feed.FeedNotes;
 import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.base.feed.FollowerNote;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.Partner;
 import dev.dunlin.base.feed.PartnerAnswer;
-import dev.dunlin.base.feed.SlotOrigin;
 import dev.dunlin.base.feed.StandbyPosition;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Command;

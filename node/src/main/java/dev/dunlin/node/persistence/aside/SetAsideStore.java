@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.aside;
 
+import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.node.disk.DiskClaim;
 import dev.dunlin.node.persistence.aof.AofDirectory;
 import dev.dunlin.node.persistence.aof.Disk;

@@ -3,9 +3,9 @@ package dev.dunlin.node.persistence.aside;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.base.file.AtomicFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -11,8 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.base.cluster.DataLineage;
+import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.SetAsideCopy;
-import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.node.server.FileDamage;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;

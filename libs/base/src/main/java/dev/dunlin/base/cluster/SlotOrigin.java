@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.base.feed;
-
-import dev.dunlin.base.cluster.SlotSet;
+package dev.dunlin.base.cluster;
 
 /// Says that a copy of some slots has all writes of a feed up to a position, and none after it.
 public record SlotOrigin(SlotSet slots, String feed, LogPosition position) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.base.feed;
+package dev.dunlin.base.cluster;
 
 /// A place in a replication log.
 ///

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.base.feed;
+package dev.dunlin.base.cluster;
 
-import dev.dunlin.base.cluster.SlotSet;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
