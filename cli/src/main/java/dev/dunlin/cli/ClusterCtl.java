@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli;
 
+import dev.dunlin.cli.base.Environment;
+import dev.dunlin.cli.base.ExitCode;
+import dev.dunlin.cli.base.Terminal;
 import dev.dunlin.cli.command.Commands;
 import dev.dunlin.cli.command.session.Session;
 import java.io.BufferedReader;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli;
 
+import dev.dunlin.cli.base.Environment;
 import dev.dunlin.cli.command.Commands;
 import dev.dunlin.cli.command.session.Session;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// clusterctl, the command line of the control plane.
 ///
-/// Read [ClusterCtl] first, the entry point; then [Connection], the calls to the control plane;
-/// then [CliException], how a command fails.
+/// This package has only the entry points, and no other package depends on it. Read [ClusterCtl] first; then the package
+/// `base`, which every subcommand uses; then `command`.
 @NullMarked
 package dev.dunlin.cli;
 

@@ -13,6 +13,9 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.dunlin.backup.load.Approval;
 import dev.dunlin.base.secrets.NodeLogin;
+import dev.dunlin.cli.base.ClientCredentials;
+import dev.dunlin.cli.base.Connection;
+import dev.dunlin.cli.base.Terminal;
 import java.nio.file.Path;
 import java.util.List;
 

@@ -3,6 +3,8 @@ package dev.dunlin.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.cli.base.ClientCredentials;
+import dev.dunlin.cli.base.Connection;
 import dev.dunlin.controlplane.ControlPlane;
 import dev.dunlin.controlplane.Options;
 import io.grpc.Status;

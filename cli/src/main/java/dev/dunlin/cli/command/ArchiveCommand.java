@@ -6,7 +6,7 @@ import dev.dunlin.backup.run.Resources;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.service.FollowerService;
 import dev.dunlin.backup.store.Store;
-import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.command.options.EncryptionOptions;
 import dev.dunlin.cli.command.options.ServiceOptions;
 import dev.dunlin.cli.command.options.StoreOptions;

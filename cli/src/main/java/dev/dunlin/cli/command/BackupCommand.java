@@ -12,7 +12,7 @@ import dev.dunlin.backup.archive.ArchiveLog;
 import dev.dunlin.backup.archive.ArchiveSurvey;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.store.Store;
-import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.command.options.EncryptionOptions;
 import dev.dunlin.cli.command.options.PlaceOptions;
 import dev.dunlin.cli.command.session.Session;

@@ -2,10 +2,10 @@
 package dev.dunlin.cli.command;
 
 import com.google.protobuf.ByteString;
-import dev.dunlin.cli.CliException;
-import dev.dunlin.cli.ClusterLabel;
-import dev.dunlin.cli.Connection;
-import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.base.CliException;
+import dev.dunlin.cli.base.ClusterLabel;
+import dev.dunlin.cli.base.Connection;
+import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.options.CommonOptions;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.command.view.ReplyView;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
-import dev.dunlin.cli.CliException;
-import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.base.CliException;
+import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.remedy.Route;
 import java.io.PrintWriter;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
-import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.output.CompletionScript;
 import java.util.concurrent.Callable;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
-import dev.dunlin.cli.Connection;
+import dev.dunlin.cli.base.Connection;
 import dev.dunlin.controlplane.v1.ConsoleServiceGrpc;
 import dev.dunlin.controlplane.v1.GetSessionRequest;
 import io.grpc.Status;

@@ -5,7 +5,7 @@ import dev.dunlin.backup.archive.ArchiveHistory;
 import dev.dunlin.backup.archive.RestoreTime;
 import dev.dunlin.backup.archive.WriteFilter;
 import dev.dunlin.backup.archive.WriteSearch;
-import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.command.options.OutputOptions;
 import dev.dunlin.cli.command.options.PlaceOptions;
 import dev.dunlin.cli.command.session.Session;

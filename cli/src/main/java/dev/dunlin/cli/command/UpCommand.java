@@ -3,11 +3,11 @@ package dev.dunlin.cli.command;
 
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.secrets.NodeLogin;
-import dev.dunlin.cli.CliException;
-import dev.dunlin.cli.ClientCredentials;
-import dev.dunlin.cli.ClusterLabel;
-import dev.dunlin.cli.Connection;
-import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.base.CliException;
+import dev.dunlin.cli.base.ClientCredentials;
+import dev.dunlin.cli.base.ClusterLabel;
+import dev.dunlin.cli.base.Connection;
+import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.options.ChangeOptions;
 import dev.dunlin.cli.command.options.DirectiveOptions;
 import dev.dunlin.cli.command.options.LocalOptions;

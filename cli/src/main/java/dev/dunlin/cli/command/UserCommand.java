@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.base.Digests;
 import dev.dunlin.base.secrets.Passwords;
-import dev.dunlin.cli.CliException;
-import dev.dunlin.cli.Connection;
-import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.base.CliException;
+import dev.dunlin.cli.base.Connection;
+import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.options.ChangeOptions;
 import dev.dunlin.cli.command.options.CommonOptions;
 import dev.dunlin.cli.command.session.ChangeFlow;

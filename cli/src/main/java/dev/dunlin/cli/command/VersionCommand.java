@@ -2,7 +2,7 @@
 package dev.dunlin.cli.command;
 
 import dev.dunlin.base.build.Build;
-import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.session.Session;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
-import dev.dunlin.cli.Environment;
-import dev.dunlin.cli.ExitCode;
-import dev.dunlin.cli.Terminal;
+import dev.dunlin.cli.base.Environment;
+import dev.dunlin.cli.base.ExitCode;
+import dev.dunlin.cli.base.Terminal;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.local.ClusterDirectory;
 import dev.dunlin.cli.local.ClusterState;

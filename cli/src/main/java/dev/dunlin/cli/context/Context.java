@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.context;
 
-import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.remedy.Route;
 import dev.dunlin.cli.remedy.ShellWords;
 import java.util.ArrayList;

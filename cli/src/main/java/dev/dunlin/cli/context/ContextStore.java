@@ -3,9 +3,9 @@ package dev.dunlin.cli.context;
 
 import dev.dunlin.base.file.AtomicFile;
 import dev.dunlin.base.file.SmallFile;
-import dev.dunlin.cli.CliException;
-import dev.dunlin.cli.Environment;
-import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.base.CliException;
+import dev.dunlin.cli.base.Environment;
+import dev.dunlin.cli.base.ExitCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import dev.dunlin.backup.run.Notices;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Task;
 import dev.dunlin.backup.server.Servers;
-import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.base.CliException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;

@@ -2,10 +2,10 @@
 package dev.dunlin.cli.context;
 
 import dev.dunlin.backup.ClusterTag;
-import dev.dunlin.cli.CliException;
-import dev.dunlin.cli.ClusterLabel;
-import dev.dunlin.cli.ExitCode;
-import dev.dunlin.cli.Terminal;
+import dev.dunlin.cli.base.CliException;
+import dev.dunlin.cli.base.ClusterLabel;
+import dev.dunlin.cli.base.ExitCode;
+import dev.dunlin.cli.base.Terminal;
 import dev.dunlin.controlplane.v1.ClusterServiceGrpc;
 import dev.dunlin.controlplane.v1.ClusterStatus;
 import dev.dunlin.controlplane.v1.GetStatusRequest;

@@ -2,7 +2,7 @@
 package dev.dunlin.cli.data;
 
 import dev.dunlin.backup.run.Progress;
-import dev.dunlin.cli.Terminal;
+import dev.dunlin.cli.base.Terminal;
 import dev.dunlin.cli.output.Words;
 
 /// Shows a backup, restore or import on stderr: one line that is rewritten on a terminal, and a

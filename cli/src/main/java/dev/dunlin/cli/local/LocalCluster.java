@@ -3,9 +3,9 @@ package dev.dunlin.cli.local;
 
 import dev.dunlin.base.cluster.LocalNode;
 import dev.dunlin.base.secrets.NodeLogin;
-import dev.dunlin.cli.CliException;
-import dev.dunlin.cli.ExitCode;
-import dev.dunlin.cli.ForeignProgram;
+import dev.dunlin.cli.base.CliException;
+import dev.dunlin.cli.base.ExitCode;
+import dev.dunlin.cli.base.ForeignProgram;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.local;
 
-import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.base.CliException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

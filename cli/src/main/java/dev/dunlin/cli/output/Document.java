@@ -9,7 +9,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.google.protobuf.ByteString;
 import dev.dunlin.backup.ClusterTag;
-import dev.dunlin.cli.ClusterLabel;
+import dev.dunlin.cli.base.ClusterLabel;
 import dev.dunlin.controlplane.v1.ClusterDurability;
 import dev.dunlin.controlplane.v1.ClusterStatus;
 import dev.dunlin.controlplane.v1.DataCopy;

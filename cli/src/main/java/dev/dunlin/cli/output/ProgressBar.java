@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.output;
 
-import dev.dunlin.cli.Terminal;
+import dev.dunlin.cli.base.Terminal;
 import dev.dunlin.controlplane.v1.Progress;
 import dev.dunlin.controlplane.v1.Workflow;
 import java.util.Locale;

@@ -4,7 +4,7 @@ package dev.dunlin.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.cli.Cli;
-import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.view.DurabilityView;
 import dev.dunlin.cli.local.ClusterDirectory;
 import dev.dunlin.cli.local.LocalCluster;

@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.cli.Cli;
-import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.Golden;
+import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.testkit.Programs;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
-import dev.dunlin.cli.ClientCredentials;
-import dev.dunlin.cli.Connection;
+import dev.dunlin.cli.base.ClientCredentials;
+import dev.dunlin.cli.base.Connection;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;

@@ -4,7 +4,7 @@ package dev.dunlin.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.cli.Cli;
-import dev.dunlin.cli.Environment;
+import dev.dunlin.cli.base.Environment;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.remedy.Remedies;
 import dev.dunlin.cli.remedy.Route;

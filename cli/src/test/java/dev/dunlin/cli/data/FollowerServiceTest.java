@@ -11,7 +11,7 @@ import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.service.RehearsalReport;
 import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.base.secrets.NodeLogin;
-import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.testkit.Authority;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Ports;

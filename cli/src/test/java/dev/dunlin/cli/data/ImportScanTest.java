@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.backup.run.Resources;
-import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.rdb.DumpPayload;
 import dev.dunlin.formats.rdb.PayloadFile;

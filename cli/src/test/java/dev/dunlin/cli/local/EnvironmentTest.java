@@ -4,8 +4,8 @@ package dev.dunlin.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dunlin.cli.CliException;
-import dev.dunlin.cli.Environment;
+import dev.dunlin.cli.base.CliException;
+import dev.dunlin.cli.base.Environment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

@@ -4,7 +4,7 @@ package dev.dunlin.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.RespClient;

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.base.secrets.TlsFiles;
 import dev.dunlin.cli.Cli;
-import dev.dunlin.cli.ClientCredentials;
-import dev.dunlin.cli.Connection;
+import dev.dunlin.cli.base.ClientCredentials;
+import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.local.LockedCluster.Node;
 import dev.dunlin.controlplane.v1.AddNodeRequest;
 import dev.dunlin.controlplane.v1.CreateClusterRequest;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.cli.Cli;
 import dev.dunlin.cli.ClusterCtl;
-import dev.dunlin.cli.Environment;
-import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.base.Environment;
+import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;

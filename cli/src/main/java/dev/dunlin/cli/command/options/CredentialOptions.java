@@ -3,9 +3,9 @@ package dev.dunlin.cli.command.options;
 
 import dev.dunlin.base.file.SmallFile;
 import dev.dunlin.base.secrets.TlsFiles;
-import dev.dunlin.cli.CliException;
-import dev.dunlin.cli.ClientCredentials;
-import dev.dunlin.cli.Environment;
+import dev.dunlin.cli.base.CliException;
+import dev.dunlin.cli.base.ClientCredentials;
+import dev.dunlin.cli.base.Environment;
 import dev.dunlin.controlplane.access.Tokens;
 import java.io.IOException;
 import java.nio.file.Path;

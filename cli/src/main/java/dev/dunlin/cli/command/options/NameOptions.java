@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.options;
 
-import dev.dunlin.cli.CliException;
-import dev.dunlin.cli.Connection;
+import dev.dunlin.cli.base.CliException;
+import dev.dunlin.cli.base.Connection;
 import dev.dunlin.controlplane.v1.ClusterIdentity;
 import dev.dunlin.controlplane.v1.SetClusterNameRequest;
 import java.util.Optional;

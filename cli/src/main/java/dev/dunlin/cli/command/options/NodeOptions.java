@@ -2,9 +2,9 @@
 package dev.dunlin.cli.command.options;
 
 import dev.dunlin.backup.load.Staging;
-import dev.dunlin.cli.CliException;
-import dev.dunlin.cli.Environment;
-import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.base.CliException;
+import dev.dunlin.cli.base.Environment;
+import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.data.ScratchNode;
 import dev.dunlin.cli.local.NodeLauncher;

@@ -2,8 +2,8 @@
 package dev.dunlin.cli.command.options;
 
 import dev.dunlin.base.secrets.TlsFiles;
-import dev.dunlin.cli.CliException;
-import dev.dunlin.cli.Environment;
+import dev.dunlin.cli.base.CliException;
+import dev.dunlin.cli.base.Environment;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@
 package dev.dunlin.cli.command.options;
 
 import dev.dunlin.backup.store.Store;
-import dev.dunlin.cli.Environment;
+import dev.dunlin.cli.base.Environment;
 import dev.dunlin.cli.data.DataRun;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.options;
 
-import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.base.CliException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

@@ -3,8 +3,8 @@ package dev.dunlin.cli.command.options;
 
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.service.FollowerService;
-import dev.dunlin.cli.CliException;
-import dev.dunlin.cli.Environment;
+import dev.dunlin.cli.base.CliException;
+import dev.dunlin.cli.base.Environment;
 import dev.dunlin.cli.context.Context;
 import dev.dunlin.cli.context.ContextStore;
 import dev.dunlin.cli.context.ContextWatch;

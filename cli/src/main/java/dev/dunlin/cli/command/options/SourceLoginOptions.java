@@ -3,8 +3,8 @@ package dev.dunlin.cli.command.options;
 
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.base.secrets.TlsFiles;
-import dev.dunlin.cli.CliException;
-import dev.dunlin.cli.Environment;
+import dev.dunlin.cli.base.CliException;
+import dev.dunlin.cli.base.Environment;
 import dev.dunlin.cli.context.Context;
 import dev.dunlin.cli.context.ContextStore;
 import java.nio.file.Path;

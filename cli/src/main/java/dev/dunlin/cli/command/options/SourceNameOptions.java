@@ -2,7 +2,7 @@
 package dev.dunlin.cli.command.options;
 
 import dev.dunlin.backup.server.CertificateNames;
-import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.base.CliException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

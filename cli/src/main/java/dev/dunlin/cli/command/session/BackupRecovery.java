@@ -11,7 +11,7 @@ import dev.dunlin.backup.load.Staging;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.base.secrets.NodeLogin;
-import dev.dunlin.cli.ClusterLabel;
+import dev.dunlin.cli.base.ClusterLabel;
 import dev.dunlin.cli.command.options.ChangeOptions;
 import dev.dunlin.cli.command.view.PlanView;
 import dev.dunlin.cli.data.DataRun;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.session;
 
-import dev.dunlin.cli.CliException;
-import dev.dunlin.cli.Environment;
-import dev.dunlin.cli.Terminal;
+import dev.dunlin.cli.base.CliException;
+import dev.dunlin.cli.base.Environment;
+import dev.dunlin.cli.base.Terminal;
 import dev.dunlin.cli.context.Context;
 import dev.dunlin.cli.context.ContextStore;
 import dev.dunlin.cli.output.Words;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.session;
 
-import dev.dunlin.cli.CliException;
-import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.base.CliException;
+import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.options.NodeOptions;
 import dev.dunlin.cli.local.ClusterState;
 import dev.dunlin.cli.local.LocalCluster;

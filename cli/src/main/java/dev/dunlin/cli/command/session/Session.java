@@ -2,11 +2,11 @@
 package dev.dunlin.cli.command.session;
 
 import dev.dunlin.base.secrets.NodeLogin;
-import dev.dunlin.cli.CliException;
-import dev.dunlin.cli.Connection;
-import dev.dunlin.cli.Environment;
-import dev.dunlin.cli.ExitCode;
-import dev.dunlin.cli.Terminal;
+import dev.dunlin.cli.base.CliException;
+import dev.dunlin.cli.base.Connection;
+import dev.dunlin.cli.base.Environment;
+import dev.dunlin.cli.base.ExitCode;
+import dev.dunlin.cli.base.Terminal;
 import dev.dunlin.cli.command.options.CommonOptions;
 import dev.dunlin.cli.command.options.LocalOptions;
 import dev.dunlin.cli.command.options.NodeTlsOptions;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.session;
 
-import dev.dunlin.cli.CliException;
-import dev.dunlin.cli.Connection;
-import dev.dunlin.cli.ExitCode;
-import dev.dunlin.cli.Terminal;
+import dev.dunlin.cli.base.CliException;
+import dev.dunlin.cli.base.Connection;
+import dev.dunlin.cli.base.ExitCode;
+import dev.dunlin.cli.base.Terminal;
 import dev.dunlin.cli.command.view.WorkflowView;
 import dev.dunlin.cli.output.ProgressBar;
 import dev.dunlin.cli.output.Words;

@@ -2,7 +2,7 @@
 package dev.dunlin.cli.command.transfer;
 
 import dev.dunlin.backup.load.KeyPattern;
-import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.base.CliException;
 
 /// Reads a pattern for keys from the command line.
 public final class KeyPatterns {

@@ -3,8 +3,8 @@ package dev.dunlin.cli.command.transfer;
 
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.secrets.NodeLogin;
-import dev.dunlin.cli.CliException;
-import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.base.CliException;
+import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.options.SourceLoginOptions;
 import dev.dunlin.cli.command.options.SourceNameOptions;
 import dev.dunlin.cli.command.session.Session;

@@ -6,7 +6,7 @@ import dev.dunlin.backup.standby.PairStatus;
 import dev.dunlin.backup.standby.PairWarnings;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.base.secrets.TlsFiles;
-import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.context.Context;
 import dev.dunlin.cli.context.ContextStore;

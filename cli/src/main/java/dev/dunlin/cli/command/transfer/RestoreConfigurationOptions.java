@@ -2,9 +2,9 @@
 package dev.dunlin.cli.command.transfer;
 
 import dev.dunlin.backup.StoredBackup;
-import dev.dunlin.cli.CliException;
-import dev.dunlin.cli.Connection;
-import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.base.CliException;
+import dev.dunlin.cli.base.Connection;
+import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.options.ChangeOptions;
 import dev.dunlin.cli.command.session.ChangeFlow;
 import dev.dunlin.cli.command.session.Session;

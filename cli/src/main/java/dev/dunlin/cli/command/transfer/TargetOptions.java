@@ -5,7 +5,7 @@ import dev.dunlin.backup.load.ChosenSlots;
 import dev.dunlin.backup.load.KeyPattern;
 import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.LoadOptions;
-import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.data.LoadSource;

@@ -5,7 +5,7 @@ import dev.dunlin.backup.archive.PointInTime;
 import dev.dunlin.backup.archive.RestoreTime;
 import dev.dunlin.backup.archive.WriteFilter;
 import dev.dunlin.backup.load.KeyPattern;
-import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.base.CliException;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

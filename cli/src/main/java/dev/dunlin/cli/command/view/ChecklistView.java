@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.view;
 
-import dev.dunlin.cli.Terminal;
+import dev.dunlin.cli.base.Terminal;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.controlplane.v1.ChecklistItem;
 import java.util.List;

@@ -2,7 +2,7 @@
 package dev.dunlin.cli.command.view;
 
 import dev.dunlin.backup.ClusterTag;
-import dev.dunlin.cli.ClusterLabel;
+import dev.dunlin.cli.base.ClusterLabel;
 import dev.dunlin.cli.output.Table;
 import dev.dunlin.cli.output.Words;
 import dev.dunlin.controlplane.v1.LoadMetric;

@@ -2,8 +2,8 @@
 package dev.dunlin.cli.command.view;
 
 import dev.dunlin.backup.ClusterTag;
-import dev.dunlin.cli.ClusterLabel;
-import dev.dunlin.cli.Terminal;
+import dev.dunlin.cli.base.ClusterLabel;
+import dev.dunlin.cli.base.Terminal;
 import dev.dunlin.cli.output.Health;
 import dev.dunlin.cli.output.Table;
 import dev.dunlin.cli.output.Words;

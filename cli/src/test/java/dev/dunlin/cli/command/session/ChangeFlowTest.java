@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.cli.Cli;
-import dev.dunlin.cli.CliException;
-import dev.dunlin.cli.Environment;
-import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.base.CliException;
+import dev.dunlin.cli.base.Environment;
+import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.OneService;
 import dev.dunlin.cli.command.options.ChangeOptions;
 import dev.dunlin.cli.output.OutputFormat;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.cli.Cli;
 import dev.dunlin.cli.Golden;
-import dev.dunlin.cli.Terminal;
+import dev.dunlin.cli.base.Terminal;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.OutputFormat;
 import dev.dunlin.cli.output.ProgressBar;

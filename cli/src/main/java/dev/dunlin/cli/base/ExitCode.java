@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.cli;
+package dev.dunlin.cli.base;
 
 /// The meaning of the exit status. Scripts depend on these values, so they never change.
 public enum ExitCode {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.cli;
+package dev.dunlin.cli.base;
 
 /// Ends a command. It says what failed, what the state is now, and what to run next.
 public final class CliException extends RuntimeException {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.cli;
+package dev.dunlin.cli.base;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

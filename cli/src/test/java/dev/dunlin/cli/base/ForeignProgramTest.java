@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.cli;
+package dev.dunlin.cli.base;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.cli.Cli;
 import dev.dunlin.cli.local.LocalCluster;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.SystemTest;

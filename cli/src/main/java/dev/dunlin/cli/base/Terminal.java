@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.cli;
+package dev.dunlin.cli.base;
 
 import dev.dunlin.cli.remedy.Remedies;
 import java.io.BufferedReader;
