@@ -87,7 +87,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule NO_CYCLES =
-            slices().matching("dev.dunlin.cli.(**)")
+            slices().matching("dev.dunlin.(**)")
                     .should()
                     .beFreeOfCycles()
                     .because("each package can be read without the ones above it");
