@@ -2,6 +2,7 @@
 package dev.dunlin.node.acl;
 
 import dev.dunlin.node.heap.HeapAccount;
+import dev.dunlin.node.observe.InfoText;
 import java.util.ArrayDeque;
 import java.util.EnumMap;
 import java.util.List;
@@ -99,7 +100,15 @@ public final class DenialLog {
         heap.release(heap.bytes());
     }
 
-    public long count(Denial.Reason reason) {
+    public void writeInfo(InfoText text) {
+        text.field("acl_access_denied_auth", count(Denial.Reason.AUTH))
+                .field("acl_access_denied_cmd", count(Denial.Reason.COMMAND))
+                .field("acl_access_denied_key", count(Denial.Reason.KEY))
+                .field("acl_access_denied_channel", count(Denial.Reason.CHANNEL))
+                .field("acl_access_denied_db", count(Denial.Reason.DATABASE));
+    }
+
+    private long count(Denial.Reason reason) {
         return counts.getOrDefault(reason, 0L);
     }
 }

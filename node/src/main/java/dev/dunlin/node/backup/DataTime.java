@@ -6,6 +6,7 @@ import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.observe.InfoText;
 import dev.dunlin.node.replication.StoredTime;
 import java.io.File;
 import java.io.IOException;
@@ -146,5 +147,9 @@ public final class DataTime {
         } else {
             files.replace(file, List.of(Long.toString(wantedMs)));
         }
+    }
+
+    public void writeInfo(InfoText text) {
+        text.field(CopyAge.TIME_FIELD, timeMs).field(CopyAge.FROM_FILES_FIELD, fromFiles);
     }
 }

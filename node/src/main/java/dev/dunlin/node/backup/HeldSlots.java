@@ -5,6 +5,7 @@ import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.config.TextFiles;
+import dev.dunlin.node.observe.InfoText;
 import dev.dunlin.node.resp.RespError;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,5 +59,12 @@ public final class HeldSlots {
                     current().serial(),
                     current().slots());
         }
+    }
+
+    public void writeInfo(InfoText text) {
+        text.field(SlotHold.SERIAL_FIELD, current().serial())
+                .field(SlotHold.SLOTS_FIELD, current().slots().toString())
+                .field(SlotHold.COMMAND_FIELD, state.command())
+                .field(SlotHold.KEPT_FIELD, state.kept().toString());
     }
 }

@@ -5,6 +5,7 @@ import dev.dunlin.base.cluster.BackupStatus;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.config.TextFiles;
+import dev.dunlin.node.observe.InfoText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,8 +49,11 @@ public final class LastBackup {
                 Long.parseLong(line.group(1)), Long.parseLong(line.group(2)), line.group(3));
     }
 
-    public BackupStatus status() {
-        return status;
+    public void writeInfo(InfoText text, Settings settings) {
+        text.field(BackupStatus.MADE_FIELD, status.madeSeconds())
+                .field(BackupStatus.FAILED_FIELD, status.failedSeconds())
+                .field(BackupStatus.PLACE_FIELD, status.place())
+                .field(BackupStatus.AGE_MAX_FIELD, settings.get(Directives.CLUSTER_BACKUP_MAX_AGE));
     }
 
     /// A success ends an earlier failure.

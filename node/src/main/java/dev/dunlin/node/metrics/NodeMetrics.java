@@ -4,6 +4,8 @@ package dev.dunlin.node.metrics;
 import static dev.dunlin.node.metrics.Metrics.by;
 
 import dev.dunlin.base.build.Build;
+import dev.dunlin.base.cluster.BackupStatus;
+import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.feed.FeedStatus;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.clusterbus.model.ClusterView;
@@ -16,6 +18,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /// The metrics of a node. Metrics that redis_exporter also exports have its names and labels, so
 /// that dashboards made for it work (ADR 23).
@@ -35,20 +38,31 @@ final class NodeMetrics {
 
     private static final String OTHER = "other";
 
+    /// The node has written these fields itself, so one that is missing is a bug.
+    private record InfoFields(Map<String, String> fields) {
+        String text(String name) {
+            return Objects.requireNonNull(fields.get(name), name);
+        }
+
+        long number(String name) {
+            return Long.parseLong(text(name));
+        }
+    }
+
     private NodeMetrics() {}
 
     static void write(Metrics page, Reading node) {
-        server(page, node);
-        clients(page, node.clients(), node.stats());
-        commands(page, node);
-        keys(page, node.keyspace(), node.stats());
+        var info = new InfoFields(Info.parse(node.info()));
+        server(page, node, info);
+        clients(page, info);
+        commands(page, node, info);
+        keys(page, node.keyspace(), info);
         memory(page, node.memory());
         files(page, node.persistence(), node.appendOnly());
-        replication(page, node.links(), node.stats());
-        ClusterView view = node.cluster();
-        InfoFacts.Membership membership = node.membership();
-        if (view != null && membership != null) {
-            cluster(page, view, membership);
+        replication(page, node.links(), info);
+        Reading.Membership membership = node.cluster();
+        if (membership != null) {
+            cluster(page, membership, info);
         }
     }
 
@@ -62,57 +76,56 @@ final class NodeMetrics {
         return errors;
     }
 
-    private static String database(InfoFacts.Keys keys) {
+    private static String database(Reading.Keys keys) {
         return keys.database() < DATABASES_MAX ? "db" + keys.database() : OTHER;
     }
 
     // spotless:off
-    private static void server(Metrics page, Reading node) {
-        InfoFacts.Server server = node.server();
+    private static void server(Metrics page, Reading node, InfoFields info) {
         Labels labels = Labels.of(
                 "dunlin_version", Build.VERSION,
-                "redis_version", server.redisVersion(),
-                "redis_mode", server.cluster() ? "cluster" : "standalone",
+                "redis_version", info.text("redis_version"),
+                "redis_mode", info.text("redis_mode"),
                 "role", node.links().replica() ? "slave" : "master",
                 "maxmemory_policy", node.memory().policy(),
-                "tcp_port", Integer.toString(server.port()));
+                "tcp_port", info.text("tcp_port"));
         page.info("redis_instance_info", labels, "Versions, mode and role of the node.");
-        page.gauge("redis_uptime_in_seconds", (server.unixMs() - server.startMs()) / 1000, "Time since the node was started.");
-        page.gauge("redis_cluster_enabled", server.cluster(), "Whether the node runs in cluster mode.");
-        page.counter("dunlin_loop_busy_seconds_total", node.stats().loop().busyUs() / 1e6,
+        page.gauge("redis_uptime_in_seconds", info.number("uptime_in_seconds"), "Time since the node was started.");
+        page.gauge("redis_cluster_enabled", info.number("cluster_enabled"), "Whether the node runs in cluster mode.");
+        page.counter("dunlin_loop_busy_seconds_total", info.number("eventloop_duration_sum") / 1e6,
                 "Time in which the node's thread ran or waited for a CPU. At a rate of 1 the node is saturated.");
         node.certificates().stream().mapToLong(each -> each.getNotAfter().toInstant().getEpochSecond()).min().ifPresent(first ->
                 page.gauge("dunlin_certificate_expiry_timestamp_seconds", first, "When the first of the node's own certificates expires."));
     }
 
-    private static void clients(Metrics page, InfoFacts.Clients clients, InfoFacts.Stats stats) {
-        page.gauge("redis_connected_clients", clients.connected(), "Connections of clients.");
-        page.gauge("redis_blocked_clients", clients.blocked(), "Clients that wait in a command such as BLPOP.");
-        page.gauge("dunlin_clients_waiting_for_memory", clients.waitingForMemory(), "Clients whose command or request waits for memory.");
-        page.gauge("dunlin_clients_memory_room_bytes", clients.roomBytes(), "What the requests and replies of all clients may take now.");
-        page.gauge("redis_tracking_clients", clients.tracking(), "Clients that use CLIENT TRACKING.");
-        page.gauge("redis_config_maxclients", clients.max(), "The directive maxclients.");
-        page.counter("redis_connections_received_total", stats.connections(), "Connections that were accepted.");
-        page.counter("redis_rejected_connections_total", stats.rejectedConnections(), "Connections that were refused.");
-        page.counters("dunlin_dropped_clients_total", by("limit", Map.of("input", stats.inputOverruns(), "output", stats.outputOverruns(), "memory", stats.eviction().clients())),
+    private static void clients(Metrics page, InfoFields info) {
+        page.gauge("redis_connected_clients", info.number("connected_clients"), "Connections of clients.");
+        page.gauge("redis_blocked_clients", info.number("blocked_clients"), "Clients that wait in a command such as BLPOP.");
+        page.gauge("dunlin_clients_waiting_for_memory", info.number("clients_waiting_for_memory"), "Clients whose command or request waits for memory.");
+        page.gauge("dunlin_clients_memory_room_bytes", info.number("clients_memory_room"), "What the requests and replies of all clients may take now.");
+        page.gauge("redis_tracking_clients", info.number("tracking_clients"), "Clients that use CLIENT TRACKING.");
+        page.gauge("redis_config_maxclients", info.number("maxclients"), "The directive maxclients.");
+        page.counter("redis_connections_received_total", info.number("total_connections_received"), "Connections that were accepted.");
+        page.counter("redis_rejected_connections_total", info.number("rejected_connections"), "Connections that were refused.");
+        page.counters("dunlin_dropped_clients_total", by("limit", Map.of("input", info.number("client_query_buffer_limit_disconnections"), "output", info.number("client_output_buffer_limit_disconnections"), "memory", info.number("evicted_clients"))),
                 "Clients that were disconnected because their buffers exceeded a limit.");
-        page.counter("redis_acl_access_denied_auth_total", stats.denied().logins(), "Attempts to authenticate that failed.");
-        page.counter("redis_acl_access_denied_cmd_total", stats.denied().commands(), "Calls refused because the user may not use the command.");
-        page.counter("redis_acl_access_denied_key_total", stats.denied().keys(), "Calls refused because the user may not use the key.");
-        page.counter("redis_acl_access_denied_channel_total", stats.denied().channels(), "Calls refused because the user may not use the channel.");
-        page.counter("dunlin_acl_access_denied_db_total", stats.denied().databases(), "Calls refused because the user may not use the database.");
-        page.counter("dunlin_audit_records_dropped_total", stats.auditRecordsDropped(), "Records of the audit log that were lost because its file was too slow or could not be written.");
-        page.counter("redis_net_input_bytes_total", stats.clients().received() + stats.replication().received(),
+        page.counter("redis_acl_access_denied_auth_total", info.number("acl_access_denied_auth"), "Attempts to authenticate that failed.");
+        page.counter("redis_acl_access_denied_cmd_total", info.number("acl_access_denied_cmd"), "Calls refused because the user may not use the command.");
+        page.counter("redis_acl_access_denied_key_total", info.number("acl_access_denied_key"), "Calls refused because the user may not use the key.");
+        page.counter("redis_acl_access_denied_channel_total", info.number("acl_access_denied_channel"), "Calls refused because the user may not use the channel.");
+        page.counter("dunlin_acl_access_denied_db_total", info.number("acl_access_denied_db"), "Calls refused because the user may not use the database.");
+        page.counter("dunlin_audit_records_dropped_total", info.number("audit_records_dropped"), "Records of the audit log that were lost because its file was too slow or could not be written.");
+        page.counter("redis_net_input_bytes_total", info.number("total_net_input_bytes"),
                 "Bytes from clients and from the primary.");
-        page.counter("redis_net_output_bytes_total", stats.clients().sent() + stats.replication().sent(),
+        page.counter("redis_net_output_bytes_total", info.number("total_net_output_bytes"),
                 "Bytes to clients and to replicas.");
-        page.gauge("redis_pubsub_channels", stats.subscriptions().channels(), "Channels that have subscribers.");
-        page.gauge("redis_pubsub_patterns", stats.subscriptions().patterns(), "Patterns that have subscribers.");
+        page.gauge("redis_pubsub_channels", info.number("pubsub_channels"), "Channels that have subscribers.");
+        page.gauge("redis_pubsub_patterns", info.number("pubsub_patterns"), "Patterns that have subscribers.");
     }
 
-    private static void commands(Metrics page, Reading node) {
+    private static void commands(Metrics page, Reading node, InfoFields info) {
         List<Calls> calls = node.commands();
-        page.counter("redis_commands_processed_total", node.stats().commands(), "Calls of all commands.");
+        page.counter("redis_commands_processed_total", info.number("total_commands_processed"), "Calls of all commands.");
         page.counters("redis_commands_total", by("cmd", calls, Calls::name, Calls::count), "Calls of each command that has been used.");
         page.counters("redis_commands_duration_seconds_total", by("cmd", calls, Calls::name, Calls::seconds),
                 "Time that these calls took.");
@@ -127,15 +140,15 @@ final class NodeMetrics {
                 "How long commands ran, while latency-tracking is on.");
     }
 
-    private static void keys(Metrics page, List<InfoFacts.Keys> inUse, InfoFacts.Stats stats) {
-        List<InfoFacts.Keys> databases = inUse.isEmpty() ? List.of(new InfoFacts.Keys(0, 0, 0, 0, 0)) : inUse;
-        page.gauges("redis_db_keys", by("db", databases, NodeMetrics::database, InfoFacts.Keys::keys), "Keys in each database.");
-        page.gauges("redis_db_keys_expiring", by("db", databases, NodeMetrics::database, InfoFacts.Keys::expiring),
+    private static void keys(Metrics page, List<Reading.Keys> inUse, InfoFields info) {
+        List<Reading.Keys> databases = inUse.isEmpty() ? List.of(new Reading.Keys(0, 0, 0)) : inUse;
+        page.gauges("redis_db_keys", by("db", databases, NodeMetrics::database, Reading.Keys::keys), "Keys in each database.");
+        page.gauges("redis_db_keys_expiring", by("db", databases, NodeMetrics::database, Reading.Keys::expiring),
                 "Keys that have a TTL.");
-        page.counter("redis_keyspace_hits_total", stats.hits(), "Reads that found their key.");
-        page.counter("redis_keyspace_misses_total", stats.misses(), "Reads that did not find their key.");
-        page.counter("redis_expired_keys_total", stats.expiredKeys(), "Keys that were deleted because they expired.");
-        page.counter("redis_evicted_keys_total", stats.eviction().keys(), "Keys that were deleted to stay below maxmemory.");
+        page.counter("redis_keyspace_hits_total", info.number("keyspace_hits"), "Reads that found their key.");
+        page.counter("redis_keyspace_misses_total", info.number("keyspace_misses"), "Reads that did not find their key.");
+        page.counter("redis_expired_keys_total", info.number("expired_keys"), "Keys that were deleted because they expired.");
+        page.counter("redis_evicted_keys_total", info.number("evicted_keys"), "Keys that were deleted to stay below maxmemory.");
     }
 
     private static void memory(Metrics page, InfoFacts.Memory memory) {
@@ -175,12 +188,12 @@ final class NodeMetrics {
         page.gauge("dunlin_set_aside_failed", aside.lastProblem() != null, "Whether the last attempt to set data aside has failed.");
     }
 
-    private static void replication(Metrics page, Reading.Links links, InfoFacts.Stats stats) {
+    private static void replication(Metrics page, Reading.Links links, InfoFields info) {
         page.gauge("redis_connected_slaves", links.replicas(), "Replicas that are connected.");
         page.gauge("redis_master_repl_offset", links.offset(), "Offset of the replication log.");
         page.gauge("dunlin_replica_lag_bytes", links.lagBytesMax(), "What the slowest replica has not acknowledged yet.");
         page.gauge("dunlin_replica_silence_seconds", links.silentMsMax() / 1e3, "The longest time since a replica was last heard from.");
-        page.counters("dunlin_syncs_total", by("kind", Map.of("full", stats.fullSyncs(), "partial", stats.partialSyncs())),
+        page.counters("dunlin_syncs_total", by("kind", Map.of("full", info.number("sync_full"), "partial", info.number("sync_partial_ok"))),
                 "Syncs that replicas were given.");
         page.gauge("dunlin_replication_spill_bytes", links.spilledBytes(), "The replication stream that waits on disk for lagging replicas.");
         page.counter("dunlin_replicas_dropped_total", links.droppedReplicas(), "Times that a replica, backup or follower was dropped for its lag, or because its snapshot failed.");
@@ -197,7 +210,8 @@ final class NodeMetrics {
         }
     }
 
-    private static void cluster(Metrics page, ClusterView view, InfoFacts.Membership membership) {
+    private static void cluster(Metrics page, Reading.Membership membership, InfoFields info) {
+        ClusterView view = membership.view();
         page.gauge("redis_cluster_state", view.health().ok(), "Whether the cluster's state is ok, as this node sees it.");
         page.gauge("redis_cluster_slots_assigned", view.health().slotsAssigned(), "Slots that have an owner.");
         page.gauge("redis_cluster_slots_ok", view.health().slotsOk(), "Slots whose owner is healthy.");
@@ -210,15 +224,14 @@ final class NodeMetrics {
         page.gauge("dunlin_cluster_owned_slots", view.me().slots().count(), "Slots of this node.");
         page.gauge("dunlin_cluster_open_slots", view.migrating().size() + view.importing().size(),
                 "Slots that this node has marked as migrating or importing.");
-        page.counter("dunlin_lease_waits_total", membership.leaseWaits(),
+        page.counter("dunlin_lease_waits_total", info.number("cluster_lease_waits"),
                 "Times that clients waited because the primary's lease had lapsed.");
-        InfoFacts.Backups backups = membership.backups();
-        page.gauge("dunlin_cluster_held_slots", backups.hold().slots().intersect(view.me().slots()).count(),
+        page.gauge("dunlin_cluster_held_slots", membership.heldSlots().intersect(view.me().slots()).count(),
                 "Slots of this node that refuse clients until a backup is loaded.");
-        page.gauge("dunlin_backup_last_success_timestamp_seconds", backups.last().madeSeconds(), "When the last whole backup was made; 0 for never.");
-        page.gauge("dunlin_backup_last_failure_timestamp_seconds", backups.last().failedSeconds(), "When a backup failed after that; 0 if none did.");
-        page.gauge("dunlin_backup_max_age_seconds", backups.ageMaxSeconds(), "The directive cluster-backup-max-age.");
-        ServiceMetrics.write(page, backups.services());
+        page.gauge("dunlin_backup_last_success_timestamp_seconds", info.number(BackupStatus.MADE_FIELD), "When the last whole backup was made; 0 for never.");
+        page.gauge("dunlin_backup_last_failure_timestamp_seconds", info.number(BackupStatus.FAILED_FIELD), "When a backup failed after that; 0 if none did.");
+        page.gauge("dunlin_backup_max_age_seconds", info.number(BackupStatus.AGE_MAX_FIELD), "The directive cluster-backup-max-age.");
+        ServiceMetrics.write(page, membership.services());
         FeedStatus feed = membership.feed();
         page.gauge("dunlin_standby", feed.role() == Pairing.Role.STANDBY, "Whether this node's cluster is a standby.");
         page.gauge("dunlin_standby_demoted", feed.role() == Pairing.Role.DEMOTED, "Whether this node's cluster was active, and neither accepts writes nor follows.");
@@ -226,10 +239,7 @@ final class NodeMetrics {
         page.gauge("dunlin_standby_lag_seconds", Math.max(0, feed.lagMs()) / 1e3, "The lag of this shard of a standby.");
         page.gauge("dunlin_standby_incomplete_slots", feed.incompleteSlots(), "Slots of this shard of a standby that are being copied, or wait for that.");
         page.gauge("dunlin_archive_lag_seconds", Math.max(0, feed.archiveLagMs()) / 1e3, "Age of the newest time that the archive has reported as restorable; 0 without an archive.");
-        DurabilityFacts durability = membership.durability();
-        if (durability != null) {
-            durability(page, durability);
-        }
+        durability(page, membership.durability());
     }
 
     private static void durability(Metrics page, DurabilityFacts facts) {

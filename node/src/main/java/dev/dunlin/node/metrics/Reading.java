@@ -1,47 +1,90 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.metrics;
 
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.FeedStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.node.backup.ServiceReports;
 import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.node.command.Command;
+import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.NodeServices;
+import dev.dunlin.node.command.server.ClusterSection;
+import dev.dunlin.node.command.server.InfoReport;
+import dev.dunlin.node.command.server.MemorySection;
 import dev.dunlin.node.observe.CommandLog;
+import dev.dunlin.node.observe.DurabilityFacts;
 import dev.dunlin.node.observe.InfoFacts;
+import dev.dunlin.node.observe.InfoSection;
 import dev.dunlin.node.observe.LatencyHistogram;
 import dev.dunlin.node.replication.LinkState;
 import dev.dunlin.node.replication.ReplicaProgress;
 import dev.dunlin.node.replication.ReplicaState;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.replication.SyncStatus;
+import dev.dunlin.store.keyspace.Keyspace;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The facts about a node at one instant.
 ///
 /// Thread: taken on the node's loop. It shares nothing that the loop changes, so another thread can make the page from it.
 ///
+/// @param info some sections of INFO. Most metrics are one of their fields, as in redis_exporter
+/// @param keyspace the databases that have keys
 /// @param cluster null without a cluster, and until the node has joined it
 public record Reading(
-        InfoFacts.Server server,
-        InfoFacts.Clients clients,
+        String info,
         InfoFacts.Memory memory,
         InfoFacts.Persistence persistence,
         InfoFacts.Aof appendOnly,
-        InfoFacts.Stats stats,
-        List<InfoFacts.Keys> keyspace,
+        List<Keys> keyspace,
         List<Calls> commands,
         Durations durations,
         Map<String, Long> errors,
         int slowCommands,
         Links links,
-        InfoFacts.@Nullable Membership membership,
-        @Nullable ClusterView cluster,
+        @Nullable Membership cluster,
         List<X509Certificate> certificates) {
+    private static final Set<InfoSection> SECTIONS =
+            Set.of(InfoSection.SERVER, InfoSection.CLIENTS, InfoSection.STATS, InfoSection.CLUSTER);
+
+    record Keys(int database, long keys, long expiring) {
+        static List<Keys> of(Keyspace keyspace) {
+            return IntStream.range(0, keyspace.databases())
+                    .mapToObj(keyspace::database)
+                    .filter(each -> each.size() > 0)
+                    .map(each -> new Keys(each.number(), each.size(), each.expiringCount()))
+                    .toList();
+        }
+    }
+
+    /// The node's part in its cluster, as far as INFO does not have it as numbers.
+    record Membership(
+            ClusterView view,
+            SlotSet heldSlots,
+            FeedStatus feed,
+            ServiceReports.Facts services,
+            DurabilityFacts durability) {
+        static Membership of(CommandContext ctx, ClusterView view) {
+            NodeServices node = ctx.services();
+            FeedStatus feed = ClusterSection.feed(ctx);
+            return new Membership(
+                    view,
+                    node.heldSlots().current().slots(),
+                    feed,
+                    ClusterSection.serviceReports(node, feed),
+                    node.inSync().facts());
+        }
+    }
 
     /// The calls of one command.
     record Calls(String name, long count, double seconds, long rejected, long failed) {
-        static Calls of(InfoFacts.CommandCalls of) {
+        static Calls of(Command of) {
             return new Calls(
                     of.name(), of.calls(), of.microseconds() / 1e6, of.rejected(), of.failed());
         }
@@ -49,7 +92,7 @@ public record Reading(
 
     /// How long the calls of all commands took. A histogram for each command would be thousands of series for each node.
     record Durations(double[] boundsSeconds, long[] counts, double sumSeconds) {
-        static Durations of(List<InfoFacts.CommandCalls> commands) {
+        static Durations of(List<Command> commands) {
             double[] bounds = {
                 1e-6,
                 5e-6,
@@ -67,7 +110,7 @@ public record Reading(
             };
             long[] counts = new long[bounds.length];
             long microseconds = 0;
-            for (InfoFacts.CommandCalls command : commands) {
+            for (Command command : commands) {
                 LatencyHistogram histogram = command.histogram();
                 if (histogram != null) {
                     histogram.addTo(counts, bounds);
@@ -117,25 +160,23 @@ public record Reading(
     }
 
     /// Reads a node. On its loop.
-    public static Reading of(
-            InfoFacts facts, NodeServices node, List<X509Certificate> certificates) {
-        List<InfoFacts.CommandCalls> commands = facts.commands();
+    public static Reading of(CommandContext ctx, List<X509Certificate> certificates) {
+        NodeServices node = ctx.services();
+        var report = new InfoReport(ctx, false);
+        List<Command> commands = report.usedCommands();
         ClusterMember member = node.cluster();
         return new Reading(
-                facts.server(),
-                facts.clients(),
-                facts.memory(),
-                facts.persistence(),
-                facts.appendOnly(),
-                facts.stats(),
-                facts.keyspace(),
+                report.text(SECTIONS),
+                MemorySection.read(ctx),
+                report.persistence(),
+                node.appendOnly().facts(ctx.steadyMs()),
+                Keys.of(ctx.keyspace()),
                 commands.stream().map(Calls::of).toList(),
                 Durations.of(commands),
-                Map.copyOf(facts.errors()),
+                Map.copyOf(node.stats().errors()),
                 node.observation().log(CommandLog.Kind.SLOW).size(),
                 Links.of(node.replication(), node.steadyMs()),
-                facts.membership(),
-                member == null ? null : member.view(),
+                member == null ? null : Membership.of(ctx, member.view()),
                 certificates);
     }
 }

@@ -33,4 +33,16 @@ public enum BuiltInModule {
     public boolean hasCommand(String lowerCaseName) {
         return commands.matcher(lowerCaseName).matches();
     }
+
+    public static void writeInfo(InfoText text) {
+        for (BuiltInModule module : values()) {
+            text.field(
+                    "module",
+                    "name="
+                            + module.moduleName()
+                            + ",ver="
+                            + module.version()
+                            + ",api=1,filters=0,usedby=[],using=[],options=[]");
+        }
+    }
 }

@@ -151,4 +151,9 @@ public final class HotKeySession {
     public HeavyKeys byBytes() {
         return byBytes;
     }
+
+    public void writeInfo(InfoText text) {
+        // The CPU time that counting takes is not measured.
+        text.field("hotkeys-tracking-active", isActive()).field("hotkeys-cmd-cpu-time", 0);
+    }
 }

@@ -2,8 +2,9 @@
 package dev.dunlin.node.observe;
 
 import java.util.Locale;
+import java.util.Map;
 
-/// Builds the text of INFO: sections with a title, fields with a name.
+/// Builds the text of INFO: sections with a title, fields with a name. A feature adds its own fields in a method `writeInfo`.
 public final class InfoText {
     private static final String LINE_END = "\r\n";
     private static final long KB = 1024;
@@ -14,7 +15,7 @@ public final class InfoText {
 
     private final StringBuilder text = new StringBuilder();
 
-    InfoText section(String title) {
+    public InfoText section(String title) {
         if (!text.isEmpty()) {
             text.append(LINE_END);
         }
@@ -22,49 +23,55 @@ public final class InfoText {
         return this;
     }
 
-    InfoText field(String name, long value) {
+    public InfoText field(String name, long value) {
         text.append(name).append(':').append(value).append(LINE_END);
         return this;
     }
 
     /// Control characters become spaces, because a value may be an operator's text and must stay on its line.
-    InfoText field(String name, String value) {
+    public InfoText field(String name, String value) {
         text.append(name).append(':');
         value.chars().forEach(c -> text.append(c < ' ' ? ' ' : (char) c));
         text.append(LINE_END);
         return this;
     }
 
-    InfoText field(String name, boolean value) {
+    public InfoText field(String name, boolean value) {
         return field(name, value ? 1 : 0);
     }
 
     /// A number with `digits` digits after the point.
-    InfoText field(String name, double value, int digits) {
+    public InfoText field(String name, double value, int digits) {
         return field(name, fixed(value, digits));
     }
 
-    InfoText percent(String name, long part, long whole) {
+    /// Several fields, in the order of the map.
+    public InfoText fields(Map<String, String> fields) {
+        fields.forEach(this::field);
+        return this;
+    }
+
+    public InfoText percent(String name, long part, long whole) {
         return field(name, fixed(whole == 0 ? 0 : part * 100.0 / whole, 2) + "%");
     }
 
     /// A number of bytes, and under `name_human` the same for people to read.
-    InfoText bytes(String name, long value) {
+    public InfoText bytes(String name, long value) {
         return field(name, value).field(name + "_human", human(value));
     }
 
-    InfoText lines(String ready) {
+    public InfoText lines(String ready) {
         text.append(ready);
         return this;
     }
 
     /// {@return the number, without a fraction that is 0: `50`, `99.9`}
-    static String shortest(double value) {
+    public static String shortest(double value) {
         String text = Double.toString(value);
         return text.endsWith(".0") ? text.substring(0, text.length() - 2) : text;
     }
 
-    static String fixed(double value, int digits) {
+    public static String fixed(double value, int digits) {
         return String.format(Locale.ROOT, "%." + digits + "f", value);
     }
 

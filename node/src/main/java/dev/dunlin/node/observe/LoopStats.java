@@ -58,12 +58,14 @@ public final class LoopStats {
         commandNs = 0;
     }
 
-    public InfoFacts.Loop facts() {
-        return new InfoFacts.Loop(
-                turns - turnsBefore,
-                (busyNs.getAsLong() - busyNsBefore) / NANOS_PER_MICRO,
-                commandNs / NANOS_PER_MICRO,
-                Math.round(turnRate.perSecond()),
-                turnNs / NANOS_PER_MICRO);
+    /// Times are in microseconds, and do not include waiting.
+    public void writeInfo(InfoText text) {
+        text.field("eventloop_cycles", turns - turnsBefore)
+                .field(
+                        "eventloop_duration_sum",
+                        (busyNs.getAsLong() - busyNsBefore) / NANOS_PER_MICRO)
+                .field("eventloop_duration_cmd_sum", commandNs / NANOS_PER_MICRO)
+                .field("instantaneous_eventloop_cycles_per_sec", Math.round(turnRate.perSecond()))
+                .field("instantaneous_eventloop_duration_usec", turnNs / NANOS_PER_MICRO);
     }
 }

@@ -165,18 +165,11 @@ public final class Observation {
         return commands.perSecond();
     }
 
-    /// {@return what was exchanged with clients}
-    public InfoFacts.Traffic clientTraffic(long bytesReceived, long bytesSent) {
-        return new InfoFacts.Traffic(
-                bytesReceived, bytesSent, received.perSecond(), sent.perSecond());
-    }
-
-    /// {@return what was exchanged with the primary and with replicas}
-    public InfoFacts.Traffic replicationTraffic(long bytesReceived, long bytesSent) {
-        return new InfoFacts.Traffic(
-                bytesReceived,
-                bytesSent,
-                receivedOfPrimary.perSecond(),
-                sentToReplicas.perSecond());
+    /// Writes how many bytes per second are exchanged now: with clients, and with the primary and replicas.
+    public void writeTrafficInfo(InfoText text) {
+        text.field("instantaneous_input_kbps", received.perSecond() / 1024, 2)
+                .field("instantaneous_output_kbps", sent.perSecond() / 1024, 2)
+                .field("instantaneous_input_repl_kbps", receivedOfPrimary.perSecond() / 1024, 2)
+                .field("instantaneous_output_repl_kbps", sentToReplicas.perSecond() / 1024, 2);
     }
 }

@@ -8,10 +8,10 @@ import dev.dunlin.base.cluster.SetAsideCopy;
 /// A node does not fork, so there is no copy-on-write memory to report. What a snapshot keeps is part of the used memory.
 ///
 /// Thread: stateless.
-final class PersistenceInfo {
+public final class PersistenceInfo {
     private PersistenceInfo() {}
 
-    static void write(InfoText text, InfoFacts.Persistence facts, InfoFacts.Aof aof) {
+    public static void write(InfoText text, InfoFacts.Persistence facts, InfoFacts.Aof aof) {
         InfoFacts.Rdb rdb = facts.rdb();
         text.field("loading", facts.loading() != null)
                 .field("async_loading", 0)

@@ -46,7 +46,7 @@ public final class SizeHistograms {
                 Long.SIZE - Long.numberOfLeadingZeros(size)]++;
     }
 
-    void write(InfoText text) {
+    public void writeInfo(InfoText text) {
         counts.forEach((type, buckets) -> {
             var line = new StringJoiner(",");
             for (int bits = 0; bits < buckets.length; bits++) {

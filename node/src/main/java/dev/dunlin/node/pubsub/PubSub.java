@@ -3,6 +3,7 @@ package dev.dunlin.node.pubsub;
 
 import dev.dunlin.clusterbus.model.Bytes;
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.node.observe.InfoText;
 import dev.dunlin.node.pubsub.Bodies.Body;
 import dev.dunlin.node.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
@@ -303,5 +304,11 @@ public final class PubSub {
             LOG.warn("subscriber closed reason=out_of_memory");
             subscriber.close();
         }
+    }
+
+    public void writeInfo(InfoText text) {
+        text.field("pubsub_channels", nameCount(Kind.CHANNEL))
+                .field("pubsub_patterns", nameCount(Kind.PATTERN))
+                .field("pubsubshard_channels", nameCount(Kind.SHARD_CHANNEL));
     }
 }

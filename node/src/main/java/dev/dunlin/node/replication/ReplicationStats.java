@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.node.observe.InfoText;
+
 /// Counters that INFO shows under `stats`.
 ///
 /// Thread: the node's loop.
 public final class ReplicationStats {
     long fullSyncs;
     long partialSyncs;
+
+    /// How often a replica wanted to continue, but got the whole data set.
     long refusedPartialSyncs;
+
     long divergences;
     long olderPrimaries;
     long droppedReplicas;
@@ -24,11 +29,6 @@ public final class ReplicationStats {
     /// {@return how often a replica continued where it had been}
     public long partialSyncs() {
         return partialSyncs;
-    }
-
-    /// {@return how often a replica wanted to continue, but got the whole data set}
-    public long refusedPartialSyncs() {
-        return refusedPartialSyncs;
     }
 
     /// {@return how often this node could not apply a write of its primary, or started from files that lack a write}
@@ -66,5 +66,11 @@ public final class ReplicationStats {
         droppedReplicas = 0;
         bytesReceived = 0;
         bytesSent = 0;
+    }
+
+    public void writeInfo(InfoText text) {
+        text.field("sync_full", fullSyncs)
+                .field("sync_partial_ok", partialSyncs)
+                .field("sync_partial_err", refusedPartialSyncs);
     }
 }

@@ -2,7 +2,6 @@
 package dev.dunlin.node.server;
 
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.server.NodeFacts;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.health.HttpPort;
@@ -54,15 +53,7 @@ final class Endpoints {
             CommandContext context,
             NodeHealth health,
             Supplier<List<X509Certificate>> certificates) {
-        var metrics =
-                new MetricsPage(
-                        loop,
-                        health,
-                        () ->
-                                Reading.of(
-                                        new NodeFacts(context),
-                                        context.services(),
-                                        certificates.get()));
+        var metrics = new MetricsPage(loop, health, () -> Reading.of(context, certificates.get()));
         return Map.of(
                 "/live",
                 Page.of(health::live),

@@ -3,6 +3,7 @@ package dev.dunlin.node.tracking;
 
 import dev.dunlin.clusterbus.model.Bytes;
 import dev.dunlin.node.heap.HeapAccount;
+import dev.dunlin.node.observe.InfoText;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -116,16 +117,10 @@ public final class Tracking {
         return trackers.size();
     }
 
-    public int keys() {
-        return readers.size();
-    }
-
-    public long items() {
-        return items;
-    }
-
-    public int prefixes() {
-        return broadcasts.size();
+    public void writeInfo(InfoText text) {
+        text.field("tracking_total_keys", readers.size())
+                .field("tracking_total_items", items)
+                .field("tracking_total_prefixes", broadcasts.size());
     }
 
     public void start(Tracker tracker) {

@@ -23,7 +23,10 @@ class LoopStatsTest {
         }
 
         assertThat(readings).isEqualTo(2);
-        assertThat(stats.facts().busyUs()).isEqualTo(25_000);
-        assertThat(stats.facts().turnUs()).isEqualTo(50);
+        var text = new InfoText();
+        stats.writeInfo(text);
+        assertThat(text.toString().lines())
+                .contains(
+                        "eventloop_duration_sum:25000", "instantaneous_eventloop_duration_usec:50");
     }
 }

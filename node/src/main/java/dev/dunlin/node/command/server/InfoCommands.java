@@ -10,7 +10,6 @@ import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.observe.InfoSection;
-import dev.dunlin.node.observe.InfoSections;
 import dev.dunlin.node.resp.ReplyWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,8 +33,7 @@ public final class InfoCommands {
             names.add(args.text(i));
         }
         String text =
-                InfoSections.text(
-                        InfoSection.of(names), new NodeFacts(ctx, ctx.client().seesStandalone()));
+                new InfoReport(ctx, ctx.client().seesStandalone()).text(InfoSection.of(names));
         reply.verbatim("txt", text.getBytes(UTF_8));
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.stats;
 
+import dev.dunlin.node.observe.InfoText;
 import dev.dunlin.node.resp.RespError;
 import java.util.Collections;
 import java.util.Map;
@@ -11,6 +12,8 @@ import java.util.TreeMap;
 ///
 /// Thread: owned by the node's loop.
 public final class KeyspaceStats {
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
     public long keyspaceHits;
     public long keyspaceMisses;
     public long expiredKeys;
@@ -151,5 +154,31 @@ public final class KeyspaceStats {
         inputOverruns = 0;
         outputOverruns = 0;
         errors.clear();
+    }
+
+    public void writeEvictionInfo(InfoText text) {
+        long currentMs = millisSince(evictionExceededSinceNs);
+        text.field("evicted_keys", evictedKeys)
+                .field("evicted_clients", evictedClients)
+                .field("evicted_scripts", evictedScripts)
+                .field(
+                        "total_eviction_exceeded_time",
+                        evictionExceededNs / NANOS_PER_MILLI + currentMs)
+                .field("current_eviction_exceeded_time", currentMs);
+    }
+
+    /// Hits are blocks that were moved, and keys that had such a block. Misses were looked at and left in place.
+    public void writeDefragInfo(InfoText text) {
+        long currentMs = millisSince(defragSinceNs);
+        text.field("active_defrag_hits", defragHits)
+                .field("active_defrag_misses", defragMisses)
+                .field("active_defrag_key_hits", defragKeyHits)
+                .field("active_defrag_key_misses", defragKeyMisses)
+                .field("total_active_defrag_time", defragNs / NANOS_PER_MILLI + currentMs)
+                .field("current_active_defrag_time", currentMs);
+    }
+
+    private static long millisSince(long startNs) {
+        return startNs == 0 ? 0 : (System.nanoTime() - startNs) / NANOS_PER_MILLI;
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.stats;
 
+import dev.dunlin.node.observe.InfoText;
+
 /// Periods in which clients had to wait, because a primary had no valid lease.
 ///
 /// Thread: owned by the node's loop.
@@ -27,13 +29,12 @@ public final class LeaseWaits {
         }
     }
 
-    public long count() {
-        return count;
-    }
-
-    /// {@return the length of the longest period, the current one included}
-    public long longestMs(long steadyMs) {
-        return sinceMs == NONE ? longestMs : Math.max(longestMs, steadyMs - sinceMs);
+    /// The longest period may be the current one.
+    public void writeInfo(InfoText text, long steadyMs) {
+        text.field("cluster_lease_waits", count)
+                .field(
+                        "cluster_lease_wait_max_ms",
+                        sinceMs == NONE ? longestMs : Math.max(longestMs, steadyMs - sinceMs));
     }
 
     void reset() {

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.command.server;
+
+import dev.dunlin.node.command.Client;
+import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.NodeServices;
+import dev.dunlin.node.command.stats.KeyspaceStats;
+import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.observe.InfoFacts;
+import dev.dunlin.node.observe.InfoText;
+import dev.dunlin.node.observe.Observation;
+import dev.dunlin.node.observe.ProcessStats;
+import dev.dunlin.store.keyspace.Keyspace;
+import java.util.List;
+
+/// INFO's section about memory. The MEMORY commands and the metrics use the same figures.
+///
+/// Thread: the node's loop.
+public final class MemorySection {
+    private MemorySection() {}
+
+    public static InfoFacts.Memory read(CommandContext ctx) {
+        NodeServices services = ctx.services();
+        Settings settings = services.settings();
+        Observation observation = services.observation();
+        Keyspace keyspace = ctx.keyspace();
+        long replicas = 0;
+        long normal = 0;
+        for (Client client : services.clients()) {
+            long bytes =
+                    client.link().queryBufferBytes()
+                            + client.link().outputMemoryBytes()
+                            + client.transaction().memoryBytes();
+            if (client.replica()) {
+                replicas += bytes;
+            } else {
+                normal += bytes;
+            }
+        }
+        long log = services.replication().log().memoryBytes();
+        long used = keyspace.usedBytes() + log + replicas + normal;
+        observation.notePeak(used);
+        return new InfoFacts.Memory(
+                used,
+                observation.peakBytes(),
+                ProcessStats.residentBytes(),
+                observation.startupBytes() + log + replicas + normal,
+                observation.startupBytes(),
+                keyspace.usedBytes(),
+                keyspace.allocator().residentBytes(),
+                ProcessStats.systemBytes(),
+                services.stats().memoryLimitBytes,
+                settings.get(Directives.MAX_MEMORY),
+                settings.get(Directives.MAX_MEMORY_POLICY),
+                log,
+                replicas,
+                normal,
+                Math.max(0, log - services.replication().log().backlogBytes())
+                        + keyspace.keptBytes()
+                        + (services.stats().clientsBorrow ? normal : 0),
+                keyspace.garbageEntries(),
+                keyspace.freedEntries(),
+                services.stats().defragPercent,
+                scripts(ctx));
+    }
+
+    private static InfoFacts.Scripts scripts(CommandContext ctx) {
+        KeyspaceStats stats = ctx.services().stats();
+        List<byte[]> libraries = ctx.keyspace().libraries().sources();
+        return new InfoFacts.Scripts(
+                stats.scripts,
+                stats.scriptBytes,
+                libraries.isEmpty() ? 0 : stats.functions,
+                libraries.size(),
+                libraries.stream().mapToLong(text -> text.length).sum());
+    }
+
+    static void write(InfoText text, InfoFacts.Memory memory) {
+        long dataset = Math.max(0, memory.used() - memory.overhead());
+        long sinceStart = Math.max(0, memory.used() - memory.startup());
+        text.bytes("used_memory", memory.used())
+                .bytes("used_memory_rss", memory.resident())
+                .bytes("used_memory_peak", memory.peak())
+                .percent("used_memory_peak_perc", memory.used(), memory.peak())
+                .field("used_memory_overhead", memory.overhead())
+                .field("used_memory_startup", memory.startup())
+                .field("used_memory_dataset", dataset)
+                .percent("used_memory_dataset_perc", Math.min(dataset, sinceStart), sinceStart)
+                .field("allocator_allocated", memory.allocated())
+                .field("allocator_active", memory.allocatorResident())
+                .field("allocator_resident", memory.allocatorResident())
+                .bytes("total_system_memory", memory.system())
+                .field("process_memory_limit", memory.limit())
+                .field("used_memory_lua", 0)
+                .field("used_memory_vm_eval", 0)
+                .field("used_memory_lua_human", InfoText.human(0))
+                .field("used_memory_scripts_eval", memory.scripts().scriptBytes())
+                .field("number_of_cached_scripts", memory.scripts().scripts())
+                .field("number_of_functions", memory.scripts().functions())
+                .field("number_of_libraries", memory.scripts().libraries())
+                .field("used_memory_vm_functions", 0)
+                .bytes("used_memory_vm_total", 0)
+                .field("used_memory_functions", memory.scripts().libraryBytes())
+                .bytes(
+                        "used_memory_scripts",
+                        memory.scripts().scriptBytes() + memory.scripts().libraryBytes())
+                .bytes("maxmemory", memory.max())
+                .field("maxmemory_policy", memory.policy());
+        ratios(text, memory);
+        text.field("mem_not_counted_for_evict", memory.notCounted())
+                .field("mem_replication_backlog", memory.log())
+                .field("mem_total_replication_buffers", memory.log())
+                .field("mem_clients_slaves", memory.replicaClients())
+                .field("mem_clients_normal", memory.normalClients())
+                .field("mem_cluster_links", 0)
+                .field("mem_aof_buffer", 0)
+                .field("mem_allocator", "dunlin-slab")
+                .field("active_defrag_running", memory.defragPercent())
+                .field("lazyfree_pending_objects", memory.pendingEntries())
+                .field("lazyfreed_objects", memory.freedEntries());
+    }
+
+    private static void ratios(InfoText text, InfoFacts.Memory memory) {
+        text.field("allocator_frag_ratio", memory.allocatorFragmentation(), 2)
+                .field("allocator_frag_bytes", memory.allocatorResident() - memory.allocated())
+                .field("allocator_rss_ratio", 1, 2)
+                .field("allocator_rss_bytes", 0)
+                .field(
+                        "rss_overhead_ratio",
+                        ratio(memory.resident(), memory.allocatorResident()),
+                        2)
+                .field("rss_overhead_bytes", memory.resident() - memory.allocatorResident())
+                .field("mem_fragmentation_ratio", memory.fragmentation(), 2)
+                .field("mem_fragmentation_bytes", memory.fragmentationBytes());
+    }
+
+    private static double ratio(long part, long whole) {
+        return whole == 0 ? 0 : (double) part / whole;
+    }
+}
