@@ -12,7 +12,8 @@ import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.node.metrics.Reading.Calls;
 import dev.dunlin.node.observe.DurabilityFacts;
-import dev.dunlin.node.observe.InfoFacts;
+import dev.dunlin.node.observe.MemoryFacts;
+import dev.dunlin.node.persistence.api.PersistenceFacts;
 import dev.dunlin.node.replication.LinkState;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.HashMap;
@@ -151,7 +152,7 @@ final class NodeMetrics {
         page.counter("redis_evicted_keys_total", info.number("evicted_keys"), "Keys that were deleted to stay below maxmemory.");
     }
 
-    private static void memory(Metrics page, InfoFacts.Memory memory) {
+    private static void memory(Metrics page, MemoryFacts memory) {
         page.gauge("redis_memory_used_bytes", memory.used(), "Memory for data, the replication log and clients' buffers.");
         page.gauge("redis_memory_used_peak_bytes", memory.peak(), "The most memory that was used so far.");
         page.gauge("redis_memory_used_rss_bytes", memory.resident(), "Resident memory of the process.");
@@ -165,8 +166,8 @@ final class NodeMetrics {
         page.gauge("redis_lazyfree_pending_objects", memory.pendingEntries(), "Deleted entries whose memory is still to be freed.");
     }
 
-    private static void files(Metrics page, InfoFacts.Persistence persistence, InfoFacts.Aof aof) {
-        InfoFacts.Rdb rdb = persistence.rdb();
+    private static void files(Metrics page, PersistenceFacts persistence, PersistenceFacts.Aof aof) {
+        PersistenceFacts.Rdb rdb = persistence.rdb();
         page.gauge("redis_loading_dump_file", persistence.loading() != null, "Whether a data set is being loaded.");
         page.gauge("redis_rdb_changes_since_last_save", rdb.changes(), "Writes that the dump file does not have.");
         page.gauge("redis_rdb_bgsave_in_progress", rdb.saving(), "Whether a save is under way.");
@@ -182,7 +183,7 @@ final class NodeMetrics {
         page.counter("dunlin_file_checks_total", persistence.files().checks(), "Completed background checks of the node's files.");
         page.counter("dunlin_file_damages_total", persistence.files().damaged(), "Times that a file was found damaged, at startup or by a background check.");
         page.gauge("dunlin_file_awaiting_repair", persistence.files().awaitingRepair(), "Whether the node has started with damaged files, and waits for a full sync.");
-        InfoFacts.SetAside aside = persistence.files().setAside();
+        PersistenceFacts.SetAside aside = persistence.files().setAside();
         page.gauge("dunlin_set_aside_copies", aside.copies().size(), "Copies of data that the node has set aside.");
         page.gauge("dunlin_set_aside_bytes", aside.bytes(), "Size of those copies.");
         page.gauge("dunlin_set_aside_failed", aside.lastProblem() != null, "Whether the last attempt to set data aside has failed.");

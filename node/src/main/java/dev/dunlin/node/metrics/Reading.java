@@ -14,9 +14,10 @@ import dev.dunlin.node.command.server.InfoReport;
 import dev.dunlin.node.command.server.MemorySection;
 import dev.dunlin.node.observe.CommandLog;
 import dev.dunlin.node.observe.DurabilityFacts;
-import dev.dunlin.node.observe.InfoFacts;
 import dev.dunlin.node.observe.InfoSection;
 import dev.dunlin.node.observe.LatencyHistogram;
+import dev.dunlin.node.observe.MemoryFacts;
+import dev.dunlin.node.persistence.api.PersistenceFacts;
 import dev.dunlin.node.replication.LinkState;
 import dev.dunlin.node.replication.ReplicaProgress;
 import dev.dunlin.node.replication.ReplicaState;
@@ -39,9 +40,9 @@ import org.jspecify.annotations.Nullable;
 /// @param cluster null without a cluster, and until the node has joined it
 public record Reading(
         String info,
-        InfoFacts.Memory memory,
-        InfoFacts.Persistence persistence,
-        InfoFacts.Aof appendOnly,
+        MemoryFacts memory,
+        PersistenceFacts persistence,
+        PersistenceFacts.Aof appendOnly,
         List<Keys> keyspace,
         List<Calls> commands,
         Durations durations,

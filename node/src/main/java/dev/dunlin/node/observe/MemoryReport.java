@@ -23,7 +23,7 @@ public final class MemoryReport {
 
     private MemoryReport() {}
 
-    public static String text(InfoFacts.Memory memory, int replicas, int clients) {
+    public static String text(MemoryFacts memory, int replicas, int clients) {
         if (memory.used() < USED_BYTES_MIN) {
             return EMPTY;
         }

@@ -7,7 +7,6 @@ import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.durability.DiskProgress;
 import dev.dunlin.node.loop.Failures;
 import dev.dunlin.node.loop.NodeLoop;
-import dev.dunlin.node.observe.InfoFacts;
 import dev.dunlin.node.persistence.aof.AofFiles;
 import dev.dunlin.node.persistence.aof.AofLog;
 import dev.dunlin.node.persistence.aof.AofLog.Previous;
@@ -16,6 +15,7 @@ import dev.dunlin.node.persistence.aof.FileKeeper;
 import dev.dunlin.node.persistence.aof.FsyncPolicy;
 import dev.dunlin.node.persistence.aof.NewBase;
 import dev.dunlin.node.persistence.api.AppendOnly;
+import dev.dunlin.node.persistence.api.PersistenceFacts;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.resp.RespError;
 import java.io.IOException;
@@ -577,13 +577,13 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
     // ---- What INFO tells ----
 
     @Override
-    public InfoFacts.Aof facts(long steadyMs) {
+    public PersistenceFacts.Aof facts(long steadyMs) {
         AofLog current = log;
         boolean due = rewrites.isScheduled() || state == State.WANTED;
         // A rewrite begins some milliseconds after the command that asks for it. Scripts that
         // send the command and then wait until none is in progress must not miss it.
         boolean beginning = due && steadyMs >= retryAtMs && bases.mayBegin();
-        return new InfoFacts.Aof(
+        return new PersistenceFacts.Aof(
                 isOn(),
                 rewrites.isUnderWay() || beginning || state == State.OPENING,
                 due && !beginning,

@@ -6,8 +6,8 @@ import dev.dunlin.base.UserData;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;
-import dev.dunlin.node.observe.InfoFacts;
 import dev.dunlin.node.persistence.api.Persistence;
+import dev.dunlin.node.persistence.api.PersistenceFacts;
 import dev.dunlin.node.persistence.snapshot.KeyspaceSnapshot;
 import dev.dunlin.node.persistence.snapshot.SnapshotForm;
 import dev.dunlin.node.replication.DataFormat;
@@ -433,10 +433,10 @@ public final class DumpSaver implements Persistence {
     }
 
     @Override
-    public InfoFacts.Persistence facts(long unixMs) {
+    public PersistenceFacts facts(long unixMs) {
         Saving now = saving;
         var rdb =
-                new InfoFacts.Rdb(
+                new PersistenceFacts.Rdb(
                         changes.getAsLong() - changesSaved,
                         lastSaveUnixMs,
                         isSaving(),
@@ -450,14 +450,14 @@ public final class DumpSaver implements Persistence {
                         progress.keysLoaded());
         var loading =
                 progress.isLoading()
-                        ? new InfoFacts.Loading(
+                        ? new PersistenceFacts.Loading(
                                 progress.startMs(),
                                 unixMs,
                                 progress.totalBytes(),
                                 progress.loadedBytes(),
                                 progress.usedMemoryThen())
                         : null;
-        return new InfoFacts.Persistence(rdb, loading, progress.files().facts());
+        return new PersistenceFacts(rdb, loading, progress.files().facts());
     }
 
     /// Cancels all saves, because the node is closing.

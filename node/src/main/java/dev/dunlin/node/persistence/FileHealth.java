@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence;
 
-import dev.dunlin.node.observe.InfoFacts;
+import dev.dunlin.node.persistence.api.PersistenceFacts;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +15,7 @@ public final class FileHealth {
     private long checks;
     private long findings;
     private long failedWrites;
-    private Supplier<InfoFacts.SetAside> setAside = () -> InfoFacts.SetAside.NONE;
+    private Supplier<PersistenceFacts.SetAside> setAside = () -> PersistenceFacts.SetAside.NONE;
 
     /// The files could not be loaded. The node goes on without data, and leaves them as they are until [#repaired].
     void awaitRepair(String reason) {
@@ -49,11 +49,12 @@ public final class FileHealth {
         checks++;
     }
 
-    void setAside(Supplier<InfoFacts.SetAside> facts) {
+    void setAside(Supplier<PersistenceFacts.SetAside> facts) {
         setAside = facts;
     }
 
-    InfoFacts.Files facts() {
-        return new InfoFacts.Files(checks, findings, damage != null, failedWrites, setAside.get());
+    PersistenceFacts.Files facts() {
+        return new PersistenceFacts.Files(
+                checks, findings, damage != null, failedWrites, setAside.get());
     }
 }

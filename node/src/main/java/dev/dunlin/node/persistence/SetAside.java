@@ -10,8 +10,8 @@ import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.disk.DiskBudget;
 import dev.dunlin.node.disk.DiskClaim;
 import dev.dunlin.node.loop.NodeLoop;
-import dev.dunlin.node.observe.InfoFacts;
 import dev.dunlin.node.persistence.api.AppendOnly.Done;
+import dev.dunlin.node.persistence.api.PersistenceFacts;
 import dev.dunlin.node.persistence.api.SetAsideCopies;
 import dev.dunlin.node.persistence.aside.SetAsideRules;
 import dev.dunlin.node.persistence.aside.SetAsideRules.Room;
@@ -127,8 +127,8 @@ public final class SetAside implements SetAsideCopies {
         progress.files().setAside(this::facts);
     }
 
-    private InfoFacts.SetAside facts() {
-        return new InfoFacts.SetAside(attempt != null, files.lastProblem(), files.copies());
+    private PersistenceFacts.SetAside facts() {
+        return new PersistenceFacts.SetAside(attempt != null, files.lastProblem(), files.copies());
     }
 
     /// No client writes to a lost node, and keys that expire there need no new copy.

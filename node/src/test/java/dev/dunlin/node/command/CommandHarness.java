@@ -23,10 +23,10 @@ import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.loop.Timer;
 import dev.dunlin.node.lossless.InSyncMember;
 import dev.dunlin.node.network.Network;
-import dev.dunlin.node.observe.InfoFacts;
 import dev.dunlin.node.observe.Observation;
 import dev.dunlin.node.persistence.api.AppendOnly;
 import dev.dunlin.node.persistence.api.Persistence;
+import dev.dunlin.node.persistence.api.PersistenceFacts;
 import dev.dunlin.node.persistence.api.SetAsideCopies;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.replication.DataFormat;
@@ -513,8 +513,8 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
         }
 
         @Override
-        public InfoFacts.Aof facts(long now) {
-            return new InfoFacts.Aof(
+        public PersistenceFacts.Aof facts(long now) {
+            return new PersistenceFacts.Aof(
                     false, false, false, -1, -1, true, 0, 0, true, 0, 0, 0, false, 0);
         }
     }
@@ -589,9 +589,9 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
         }
 
         @Override
-        public InfoFacts.Persistence facts(long now) {
-            return new InfoFacts.Persistence(
-                    new InfoFacts.Rdb(
+        public PersistenceFacts facts(long now) {
+            return new PersistenceFacts(
+                    new PersistenceFacts.Rdb(
                             context.dirty(),
                             observation.startMs(),
                             false,
@@ -604,7 +604,7 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
                             0,
                             0),
                     null,
-                    new InfoFacts.Files(0, 0, false, 0, InfoFacts.SetAside.NONE));
+                    new PersistenceFacts.Files(0, 0, false, 0, PersistenceFacts.SetAside.NONE));
         }
     }
 

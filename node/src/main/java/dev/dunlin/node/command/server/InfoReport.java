@@ -9,12 +9,12 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.observe.BuiltInModule;
 import dev.dunlin.node.observe.HotKeySession;
-import dev.dunlin.node.observe.InfoFacts;
 import dev.dunlin.node.observe.InfoSection;
 import dev.dunlin.node.observe.InfoText;
 import dev.dunlin.node.observe.LatencyHistogram;
-import dev.dunlin.node.observe.PersistenceInfo;
 import dev.dunlin.node.observe.ProcessStats;
+import dev.dunlin.node.persistence.api.PersistenceFacts;
+import dev.dunlin.node.persistence.api.PersistenceInfo;
 import dev.dunlin.node.replication.PeerAddresses;
 import dev.dunlin.node.replication.ReplicationInfo;
 import dev.dunlin.store.keyspace.Database;
@@ -79,7 +79,7 @@ public final class InfoReport {
         }
     }
 
-    public InfoFacts.Persistence persistence() {
+    public PersistenceFacts persistence() {
         return services.persistence().facts(ctx.unixMs());
     }
 

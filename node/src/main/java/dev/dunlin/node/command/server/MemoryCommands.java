@@ -17,7 +17,7 @@ import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.docs.HelpText;
 import dev.dunlin.node.command.support.KeyMemory;
-import dev.dunlin.node.observe.InfoFacts;
+import dev.dunlin.node.observe.MemoryFacts;
 import dev.dunlin.node.observe.MemoryReport;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
@@ -46,7 +46,7 @@ public final class MemoryCommands {
     // spotless:on
 
     private static void doctor(CommandContext ctx, Args args, ReplyWriter reply) {
-        InfoFacts.Memory memory = MemorySection.read(ctx);
+        MemoryFacts memory = MemorySection.read(ctx);
         int replicas = 0;
         int clients = 0;
         for (Client client : ctx.services().clients()) {
@@ -57,7 +57,7 @@ public final class MemoryCommands {
     }
 
     private static void mallocStats(CommandContext ctx, Args args, ReplyWriter reply) {
-        InfoFacts.Memory memory = MemorySection.read(ctx);
+        MemoryFacts memory = MemorySection.read(ctx);
         String text =
                 "allocator: dunlin-slab\nallocated: %d\nresident: %d\npending entries: %d\n"
                         .formatted(
@@ -92,7 +92,7 @@ public final class MemoryCommands {
     }
 
     private static void stats(CommandContext ctx, Args args, ReplyWriter reply) {
-        InfoFacts.Memory memory = MemorySection.read(ctx);
+        MemoryFacts memory = MemorySection.read(ctx);
         List<Database> databases = new ArrayList<>();
         long keys = 0;
         for (int i = 0; i < ctx.keyspace().databases(); i++) {

@@ -7,8 +7,8 @@ import dev.dunlin.node.command.NodeServices;
 import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
-import dev.dunlin.node.observe.InfoFacts;
 import dev.dunlin.node.observe.InfoText;
+import dev.dunlin.node.observe.MemoryFacts;
 import dev.dunlin.node.observe.Observation;
 import dev.dunlin.node.observe.ProcessStats;
 import dev.dunlin.store.keyspace.Keyspace;
@@ -20,7 +20,7 @@ import java.util.List;
 public final class MemorySection {
     private MemorySection() {}
 
-    public static InfoFacts.Memory read(CommandContext ctx) {
+    public static MemoryFacts read(CommandContext ctx) {
         NodeServices services = ctx.services();
         Settings settings = services.settings();
         Observation observation = services.observation();
@@ -41,7 +41,7 @@ public final class MemorySection {
         long log = services.replication().log().memoryBytes();
         long used = keyspace.usedBytes() + log + replicas + normal;
         observation.notePeak(used);
-        return new InfoFacts.Memory(
+        return new MemoryFacts(
                 used,
                 observation.peakBytes(),
                 ProcessStats.residentBytes(),
@@ -65,10 +65,10 @@ public final class MemorySection {
                 scripts(ctx));
     }
 
-    private static InfoFacts.Scripts scripts(CommandContext ctx) {
+    private static MemoryFacts.Scripts scripts(CommandContext ctx) {
         KeyspaceStats stats = ctx.services().stats();
         List<byte[]> libraries = ctx.keyspace().libraries().sources();
-        return new InfoFacts.Scripts(
+        return new MemoryFacts.Scripts(
                 stats.scripts,
                 stats.scriptBytes,
                 libraries.isEmpty() ? 0 : stats.functions,
@@ -76,7 +76,7 @@ public final class MemorySection {
                 libraries.stream().mapToLong(text -> text.length).sum());
     }
 
-    static void write(InfoText text, InfoFacts.Memory memory) {
+    static void write(InfoText text, MemoryFacts memory) {
         long dataset = Math.max(0, memory.used() - memory.overhead());
         long sinceStart = Math.max(0, memory.used() - memory.startup());
         text.bytes("used_memory", memory.used())
@@ -121,7 +121,7 @@ public final class MemorySection {
                 .field("lazyfreed_objects", memory.freedEntries());
     }
 
-    private static void ratios(InfoText text, InfoFacts.Memory memory) {
+    private static void ratios(InfoText text, MemoryFacts memory) {
         text.field("allocator_frag_ratio", memory.allocatorFragmentation(), 2)
                 .field("allocator_frag_bytes", memory.allocatorResident() - memory.allocated())
                 .field("allocator_rss_ratio", 1, 2)

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.api;
 
-import dev.dunlin.node.observe.InfoFacts;
 import org.jspecify.annotations.Nullable;
 
 /// The append-only file, as commands see it.
@@ -43,5 +42,5 @@ public interface AppendOnly {
     }
 
     /// {@return the facts that INFO shows}
-    InfoFacts.Aof facts(long steadyMs);
+    PersistenceFacts.Aof facts(long steadyMs);
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.api;
 
-import dev.dunlin.node.observe.InfoFacts;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -69,5 +68,5 @@ public interface Persistence {
     long lastSaveMs();
 
     /// {@return the facts that INFO shows}
-    InfoFacts.Persistence facts(long unixMs);
+    PersistenceFacts facts(long unixMs);
 }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.node.observe;
+package dev.dunlin.node.persistence.api;
 
 import dev.dunlin.base.cluster.SetAsideCopy;
+import dev.dunlin.node.observe.InfoText;
 
 /// INFO's section about persistence. Names and their order are those of Redis 7.0.
 ///
@@ -11,8 +12,8 @@ import dev.dunlin.base.cluster.SetAsideCopy;
 public final class PersistenceInfo {
     private PersistenceInfo() {}
 
-    public static void write(InfoText text, InfoFacts.Persistence facts, InfoFacts.Aof aof) {
-        InfoFacts.Rdb rdb = facts.rdb();
+    public static void write(InfoText text, PersistenceFacts facts, PersistenceFacts.Aof aof) {
+        PersistenceFacts.Rdb rdb = facts.rdb();
         text.field("loading", facts.loading() != null)
                 .field("async_loading", 0)
                 .field("current_cow_peak", 0)
@@ -40,13 +41,13 @@ public final class PersistenceInfo {
                 .field("file_awaiting_repair", facts.files().awaitingRepair())
                 .field("file_failed_writes", facts.files().failedWrites());
         setAside(text, facts.files().setAside());
-        InfoFacts.Loading loading = facts.loading();
+        PersistenceFacts.Loading loading = facts.loading();
         if (loading != null) {
             loading(text, loading);
         }
     }
 
-    private static void setAside(InfoText text, InfoFacts.SetAside facts) {
+    private static void setAside(InfoText text, PersistenceFacts.SetAside facts) {
         String problem = facts.lastProblem();
         text.field(SetAsideCopy.IN_PROGRESS, facts.inProgress())
                 .field(SetAsideCopy.LAST_STATUS, problem == null ? "ok" : "err");
@@ -58,7 +59,7 @@ public final class PersistenceInfo {
         }
     }
 
-    private static void aof(InfoText text, InfoFacts.Aof aof) {
+    private static void aof(InfoText text, PersistenceFacts.Aof aof) {
         text.field("aof_enabled", aof.on())
                 .field("aof_rewrite_in_progress", aof.rewriting())
                 .field("aof_rewrite_scheduled", aof.scheduled())
@@ -81,7 +82,7 @@ public final class PersistenceInfo {
         }
     }
 
-    private static void loading(InfoText text, InfoFacts.Loading loading) {
+    private static void loading(InfoText text, PersistenceFacts.Loading loading) {
         long seconds = (loading.unixMs() - loading.startMs()) / 1000;
         long leftBytes = Math.max(0, loading.totalBytes() - loading.loadedBytes());
         text.field("loading_start_time", loading.startMs() / 1000)
