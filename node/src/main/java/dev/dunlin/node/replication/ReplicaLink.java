@@ -45,6 +45,17 @@ import org.slf4j.LoggerFactory;
 ///                   +---------- +CONTINUE --------------+
 /// ```
 ///
+/// | From | To | When |
+/// |---|---|---|
+/// | CONNECTING | HANDSHAKE | the connection is open |
+/// | HANDSHAKE | CONNECTED | the primary continues its stream |
+/// | HANDSHAKE | TRANSFER | the primary offers its data set, and the owner accepts it |
+/// | TRANSFER | LOADING | the last byte of the data set has arrived |
+/// | LOADING | CONNECTED | the data set is stored, checked and loaded |
+/// | any | NONE | [#close]; in LOADING, a lost connection closes the link only after the load |
+///
+/// There are no other transitions. The tests' `FakeNode` checks each one that it sees.
+///
 /// The data set is written to a temporary file, and loaded only when it is complete and readable. So a failed sync costs only time:
 /// the old data is still there. While the file is being loaded, nothing is read from the connection.
 ///
@@ -111,10 +122,15 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
     private @Nullable PeerSocket socket;
     private long heardMs;
     private boolean closed;
+
+    /// Why the connection was lost in LOADING, or null.
     private @Nullable String lostWhileLoading;
 
     private @Nullable RdbTransferParser transfer;
+
+    /// Whether the old data is gone and the load has not ended. LOADING begins earlier, with the sync and the check of the file.
     private boolean loadStarted;
+
     private @Nullable SpoolFile spool;
     private ReplicationId fullSyncId = ReplicationId.NONE;
     private long fullSyncOffset;
@@ -124,8 +140,12 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
     private int db;
     private boolean inTransaction;
 
+    /// It may be set in any state, but stops the reading only in CONNECTED.
     private boolean throttled;
+
+    /// Set from the offer until the end of the load. It stays set if the link closes in between.
     private boolean fullSyncOffered;
+
     private long lastWriteOffset = NO_WRITE;
 
     /// What this node has last acknowledged as a member of an in-sync set.
