@@ -343,9 +343,9 @@ public final class FailureDetection {
                                                         | NodeFlags.NO_FAILOVER));
         if (core.outbox.muted() && replaceable) {
             core.warn("data loop is stuck, asking for a failover");
-            core.outbox.mute(false);
+            core.outbox.stalled(false);
             core.outbox.broadcast(core.table, new Fail(headers.header(), myself.id()));
-            core.outbox.mute(true);
+            core.outbox.stalled(true);
         }
     }
 

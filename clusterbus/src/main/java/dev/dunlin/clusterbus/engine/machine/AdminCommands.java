@@ -156,7 +156,7 @@ final class AdminCommands {
         if (command.hard()) {
             core.records.clear();
             core.lost.clear();
-            core.outbox.silence(false);
+            core.outbox.declaredLost(false);
             core.table.resetEpochs(core.randomId());
         }
         if (wasReplica || wasLost) {

@@ -272,13 +272,13 @@ public final class ClusterEngine {
 
     private void stalled() {
         core.warn("data loop stalled, no longer answering on the cluster bus");
-        core.outbox.mute(true);
+        core.outbox.stalled(true);
         lease.restart();
     }
 
     private void resumed() {
         if (core.outbox.muted()) {
-            core.outbox.mute(false);
+            core.outbox.stalled(false);
             failures.askAgain();
             core.info("data loop resumed");
         }

@@ -43,7 +43,7 @@ public final class Losses {
         this.membership = membership;
         this.failures = failures;
         this.lease = lease;
-        core.outbox.silence(core.isLost());
+        core.outbox.declaredLost(core.isLost());
     }
 
     /// The node need not be in the table: gossip may still bring it.
@@ -91,7 +91,7 @@ public final class Losses {
                     "the cluster was recovered without this node, so it serves nothing; to use it again, send CLUSTER RESET HARD, which sets its data aside saidBy="
                             + header.sender());
             core.lost.add(core.myself().id());
-            core.outbox.silence(true);
+            core.outbox.declaredLost(true);
             core.outbox.saveAndSync();
             core.topologyChanged();
             lease.restart();

@@ -32,11 +32,11 @@ public final class Outbox {
     private boolean viewStale;
     private boolean timesStale;
 
-    /// A muted node sends no messages, as if it were dead.
-    private boolean muted;
+    /// Whether the data loop is stalled. It ends when the loop resumes.
+    private boolean stalled;
 
-    /// The same for a node that was declared lost. It does not end when the data loop resumes.
-    private boolean silenced;
+    /// Whether a recovery has declared this node lost. It ends only with a reset.
+    private boolean declaredLost;
 
     /// The table changed in a way that has to be on disk soon.
     public void save() {
@@ -84,16 +84,17 @@ public final class Outbox {
         return viewStale || timesStale;
     }
 
-    public void mute(boolean mute) {
-        muted = mute;
+    public void stalled(boolean isStalled) {
+        stalled = isStalled;
     }
 
-    public void silence(boolean silent) {
-        silenced = silent;
+    public void declaredLost(boolean isLost) {
+        declaredLost = isLost;
     }
 
+    /// {@return whether this node sends no messages, as if it were dead}
     public boolean muted() {
-        return muted || silenced;
+        return stalled || declaredLost;
     }
 
     public void host(Effect effect) {
