@@ -54,7 +54,7 @@ public final class CommandProcessor {
     private final KeyspaceStats stats;
     private final HotSettings settings;
     private final ReplyWriter reply;
-    private final HeldClients held;
+    private final HeldClients heldClients;
     private final TurnReads reads;
     private final TurnReplies turn;
     private final ReplyBarrier barrier;
@@ -119,7 +119,7 @@ public final class CommandProcessor {
             KeyspaceStats stats,
             HotSettings settings,
             ReplyWriter reply,
-            HeldClients held,
+            HeldClients heldClients,
             TurnReplies turn,
             ReplyBarrier barrier,
             ClientMemory clientMemory,
@@ -134,7 +134,7 @@ public final class CommandProcessor {
         this.stats = stats;
         this.settings = settings;
         this.reply = reply;
-        this.held = held;
+        this.heldClients = heldClients;
         this.reads = new TurnReads(loop, this::processTogether);
         this.turn = turn;
         this.barrier = barrier;
@@ -451,9 +451,9 @@ public final class CommandProcessor {
         if (forMemory) {
             pressure.hold(connection);
         } else if (!room.mayQueueMore() && command != null && command.has(Flag.READONLY)) {
-            held.holdForRoom(connection.client(), room);
+            heldClients.holdForRoom(connection.client(), room);
         } else {
-            held.hold(connection.client());
+            heldClients.hold(connection.client());
         }
     }
 

@@ -62,16 +62,16 @@ final class KeyEvents {
     }
 
     private final PubSub pubSub;
-    private final Supplier<SlotSet> held;
+    private final Supplier<SlotSet> heldSlots;
     private EventChannels channels;
     private String classes = "";
     private boolean on;
     private boolean subkeys;
     private boolean overwrites;
 
-    /// @param held the slots whose changes clients must not hear of, because a backup is being loaded
-    KeyEvents(PubSub pubSub, Settings settings, Supplier<SlotSet> held) {
-        this.held = held;
+    /// @param heldSlots the slots whose changes clients must not hear of, because a backup is being loaded
+    KeyEvents(PubSub pubSub, Settings settings, Supplier<SlotSet> heldSlots) {
+        this.heldSlots = heldSlots;
         this.pubSub = pubSub;
         this.channels = new EventChannels(pubSub, "");
         settings.onChange(
@@ -139,7 +139,7 @@ final class KeyEvents {
     }
 
     private boolean isHeld(long key, int keyBytes) {
-        SlotSet slots = held.get();
+        SlotSet slots = heldSlots.get();
         return !slots.isEmpty() && slots.contains(KeySlot.of(key, keyBytes));
     }
 }

@@ -49,7 +49,10 @@ final class OutgoingMigrations implements KeyChanges {
     private final KeyRouting routing = new KeyRouting();
     private final Deque<MigrationSource> waiting = new ArrayDeque<>();
     private final List<MigrationSource> running = new ArrayList<>();
-    private SlotSet held = SlotSet.EMPTY;
+
+    /// The slots whose clients wait until the new owner has taken over.
+    private SlotSet inHandover = SlotSet.EMPTY;
+
     private String haltAt = "";
 
     /// @param retryHeld runs the commands that waited for slots
@@ -171,15 +174,15 @@ final class OutgoingMigrations implements KeyChanges {
                 keepSlots(sender.rules().epochInDoubt());
             }
         }
-        SlotSet before = held;
-        held = SlotSet.EMPTY;
+        SlotSet before = inHandover;
+        inHandover = SlotSet.EMPTY;
         boolean copies = false;
         for (MigrationSource sender : running) {
-            held = sender.rules().holds() ? held.union(sender.slots()) : held;
+            inHandover = sender.rules().holds() ? inHandover.union(sender.slots()) : inHandover;
             copies |= sender.rules().copies();
         }
         context.listeners().migration(copies ? this : null);
-        if (!held.containsAll(before)) {
+        if (!inHandover.containsAll(before)) {
             loop.submit(() -> {
                 loop.turn();
                 retryHeld.run();
@@ -246,15 +249,15 @@ final class OutgoingMigrations implements KeyChanges {
 
     /// {@return whether a command must wait, because its slots are about to change their owner}
     boolean holds(Client client, Command command, Args args) {
-        return !held.isEmpty()
+        return !inHandover.isEmpty()
                 && cluster.view().health().ok()
                 && routing.mayUse(
                         context,
                         client,
                         command,
                         args,
-                        (_, its, key) -> held.contains(its.slot(key)),
-                        held::contains);
+                        (_, its, key) -> inHandover.contains(its.slot(key)),
+                        inHandover::contains);
     }
 
     /// {@return whether a command must wait, because it writes to a long value whose copy has to catch up}

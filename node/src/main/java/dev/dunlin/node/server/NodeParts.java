@@ -176,7 +176,7 @@ final class NodeParts {
     final boolean hasData;
 
     // Clients
-    final HeldClients held = new HeldClients();
+    final HeldClients heldClients = new HeldClients();
     final Retries retries = new Retries();
     final ClientRegistry clients;
     final Network network;
@@ -389,7 +389,7 @@ final class NodeParts {
         sentinel = new Sentinel(loop, settings, network::toPeer, pubSub, this::newPubSub);
         server.sentinelAnswers(() -> sentinel.answers(membership.member()));
         retries.add(() -> sentinel.update(membership.member()));
-        retries.add(held::retry);
+        retries.add(heldClients::retry);
         health = new NodeHealth(longScripts::stalledMs, keyspace.feed()::refusesWrites);
         http = Endpoints.open(transport, loop, context, health, network::certificates);
         if (http != null) {
@@ -505,7 +505,7 @@ final class NodeParts {
                 context,
                 clients,
                 guards,
-                held,
+                heldClients,
                 migrator,
                 slotMigrator,
                 primaryPort,
@@ -633,7 +633,7 @@ final class NodeParts {
                 stats,
                 hotSettings,
                 new ReplyWriter(PooledByteBufAllocator.DEFAULT, backPressure),
-                held,
+                heldClients,
                 replies,
                 barrier,
                 clientMemory,

@@ -26,7 +26,7 @@ record RoleListener(
         CommandContext context,
         ClientRegistry clients,
         NodeGuards guards,
-        HeldClients held,
+        HeldClients heldClients,
         KeyMigrator migrator,
         SlotMigrator slotMigrator,
         PrimaryPort primaryPort,
@@ -66,7 +66,7 @@ record RoleListener(
         guards.pauseWrites(paused ? Long.MAX_VALUE : 0);
         if (!paused) {
             // Not in the middle of a batch of commands.
-            loop.submit(held::retry);
+            loop.submit(heldClients::retry);
         }
     }
 

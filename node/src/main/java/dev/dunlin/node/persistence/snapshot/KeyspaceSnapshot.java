@@ -29,11 +29,11 @@ import org.slf4j.LoggerFactory;
 /// a write   finds its entry unmarked: its old value is encoded first, and it is marked; new entries are created marked
 ///
 /// the file  ... entry entry | head pair pair pair pair ... early pairs | entry entry entry ...
-///                             a large hash, over many slices             held meanwhile, because they were about to change
+///                             a large hash, over many slices             deferred meanwhile, because they were about to change
 /// ```
 ///
 /// So every entry that existed at the cut is written exactly once, in the state that it had then. The only extra memory is for
-/// the old values that are held. A [Spill] moves them to disk, so a slow receiver never makes writes wait.
+/// the old values that are deferred. A [Spill] moves them to disk, so a slow receiver never makes writes wait.
 ///
 /// A large table or chain is never written in one go: it becomes a [LargeValue], when the walk finds it or when the first write
 /// does. Elements of a table have mark bits of their own, so a write to an element that was not written yet sets only that
@@ -66,7 +66,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
     private static final int BYTES_PER_VISIT = 64;
 
     /// The limit for the old values of a snapshot that has no disk.
-    private static final long HELD_BYTES_MAX = 256L << 20;
+    private static final long DEFERRED_BYTES_MAX = 256L << 20;
 
     private final Keyspace keyspace;
     private final Allocator allocator;
@@ -94,7 +94,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
     private final OldExpiries oldExpiries = new OldExpiries();
 
     /// The next bytes of the file, which [#writeAhead] has made before the receiver asked for them.
-    private final HeldBytes ahead;
+    private final DeferredBytes ahead;
 
     private Runnable onMore = () -> {};
     private Runnable afterOldValue = () -> {};
@@ -123,7 +123,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
                         form.trailer(),
                         spill);
         this.spill = spill;
-        this.ahead = new HeldBytes(spill);
+        this.ahead = new DeferredBytes(spill);
         this.released = released;
         this.walk = new SnapshotWalk(keyspace, this::visitEntry);
     }
@@ -133,7 +133,8 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
     /// @param released called when another snapshot may start
     public static KeyspaceSnapshot begin(
             Keyspace keyspace, SnapshotForm form, long unixMs, Runnable released) {
-        return begin(keyspace, form, unixMs, released, new Spill(HELD_BYTES_MAX, null, () -> {}));
+        return begin(
+                keyspace, form, unixMs, released, new Spill(DEFERRED_BYTES_MAX, null, () -> {}));
     }
 
     /// Same as [#begin(Keyspace, SnapshotForm, long, Runnable)], but old values wait in `spill`, which the snapshot closes.
@@ -170,7 +171,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
         try {
             ByteBuf slice = ahead.isEmpty() ? writeSlice(maxBytes) : ahead.take();
             if (slice == null) {
-                checkHeld();
+                checkDeferred();
             }
             return slice;
         } catch (OutOfMemoryError e) {
@@ -221,7 +222,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
     }
 
     private void transferred() {
-        checkHeld();
+        checkDeferred();
         onMore.run();
     }
 
@@ -252,7 +253,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
         if (writing) {
             keptTooMuch = true;
             // A disk helps only with the old values that wait for it.
-            boolean waitsForDisk = heldBytes() > keyspace.keptBytes();
+            boolean waitsForDisk = deferredBytes() > keyspace.keptBytes();
             warnAndFail(
                     reason
                             + (waitsForDisk
@@ -303,7 +304,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
     }
 
     /// {@return bytes of old values that wait in memory}
-    long heldBytes() {
+    long deferredBytes() {
         return spill.memoryBytes();
     }
 
@@ -324,8 +325,8 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
 
     /// {@return false while the next bytes are read from disk}
     private boolean step() {
-        if (current == null && file.hasHeldEntries()) {
-            return file.placeHeldEntries();
+        if (current == null && file.hasDeferredEntries()) {
+            return file.placeDeferredEntries();
         }
         if (hasLargeValue() || !walk.isDone()) {
             return stepOfData();
@@ -376,9 +377,9 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
             complete(blob);
             return true;
         }
-        HeldBytes held = blob.held();
-        if (held != null) {
-            return file.place(held);
+        DeferredBytes deferred = blob.deferred();
+        if (deferred != null) {
+            return file.place(deferred);
         }
         file.piece(blob);
         return true;
@@ -444,7 +445,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
         visit(atCut, ref, false);
     }
 
-    /// @param early whether the entry is about to change, so that its old value must be held until it can be written
+    /// @param early whether the entry is about to change, so that its old value must be deferred until it can be written
     private void visit(int atCut, int ref, boolean early) {
         visits++;
         long entry = allocator.address(ref);
@@ -567,12 +568,12 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
 
     /// Fails the snapshot, and lets the write continue: only the snapshot needed the old value.
     private void failForMemory(OutOfMemoryError e) {
-        LOG.warn("snapshot failed held_bytes={} reason=\"{}\"", heldBytes(), e.getMessage());
+        LOG.warn("snapshot failed held_bytes={} reason=\"{}\"", deferredBytes(), e.getMessage());
         lackedMemory = true;
         fail("no memory for data that waits to be sent");
     }
 
-    private void checkHeld() {
+    private void checkDeferred() {
         String reason = writing ? spill.failure() : null;
         if (reason != null) {
             warnAndFail(reason);
@@ -582,7 +583,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
     private void warnAndFail(String reason) {
         LOG.warn(
                 "snapshot failed held_bytes={} deleted_bytes={} reason=\"{}\"",
-                heldBytes(),
+                deferredBytes(),
                 keyspace.keptBytes(),
                 reason);
         fail(reason);
@@ -601,7 +602,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
         } catch (OutOfMemoryError e) {
             failForMemory(e);
         }
-        checkHeld();
+        checkDeferred();
         afterOldValue.run();
     }
 
@@ -633,7 +634,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
         } catch (OutOfMemoryError e) {
             failForMemory(e);
         }
-        checkHeld();
+        checkDeferred();
         afterOldValue.run();
     }
 

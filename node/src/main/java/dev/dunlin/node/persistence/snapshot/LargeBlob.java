@@ -27,11 +27,11 @@ final class LargeBlob extends LargeValue {
 
     private static final int PIECE_BYTES = 64 << 10;
 
-    /// Bytes of the value or, if `held` is set, those that wait there.
+    /// Bytes of the value or, if `deferred` is set, those that wait there.
     private static final class Piece {
         final int offset;
         final int bytes;
-        @Nullable HeldBytes held;
+        @Nullable DeferredBytes deferred;
 
         Piece(int offset, int bytes) {
             this.offset = offset;
@@ -97,8 +97,8 @@ final class LargeBlob extends LargeValue {
     private void addEncoded(ByteBuf encoded) {
         var piece = new Piece(0, 0);
         pieces.add(piece);
-        piece.held = new HeldBytes(spill);
-        piece.held.append(encoded);
+        piece.deferred = new DeferredBytes(spill);
+        piece.deferred.append(encoded);
     }
 
     private long value() {
@@ -124,9 +124,9 @@ final class LargeBlob extends LargeValue {
                 next != null && next.getValue().offset < (long) offset + bytes;
                 next = inEntry.higherEntry(offset)) {
             Piece piece = next.getValue();
-            piece.held = new HeldBytes(spill);
-            copy(values, piece.held.outForLast(piece.bytes), piece);
-            piece.held.written();
+            piece.deferred = new DeferredBytes(spill);
+            copy(values, piece.deferred.outForLast(piece.bytes), piece);
+            piece.deferred.written();
         }
     }
 
@@ -135,15 +135,15 @@ final class LargeBlob extends LargeValue {
     }
 
     /// {@return what waits of the next piece and must be placed before [#pass], or null}
-    @Nullable HeldBytes held() {
-        HeldBytes held = pieces.element().held;
-        return held == null || held.isEmpty() ? null : held;
+    @Nullable DeferredBytes deferred() {
+        DeferredBytes deferred = pieces.element().deferred;
+        return deferred == null || deferred.isEmpty() ? null : deferred;
     }
 
     /// Writes the next piece if it is still in the entry, and moves on.
     void pass(RdbEncoder values, ByteBuf out) {
         Piece piece = pieces.remove();
-        if (piece.held == null) {
+        if (piece.deferred == null) {
             copy(values, out, piece);
         }
     }
@@ -157,8 +157,8 @@ final class LargeBlob extends LargeValue {
     void release() {
         super.release();
         for (Piece piece : pieces) {
-            if (piece.held != null) {
-                piece.held.release();
+            if (piece.deferred != null) {
+                piece.deferred.release();
             }
         }
         pieces.clear();

@@ -15,7 +15,7 @@ import dev.dunlin.store.offheap.Allocator;
 /// Thread: owned by the node's loop.
 final class LargeTable extends LargeValue {
     /// Old states of elements that have changed since.
-    final HeldBytes early;
+    final DeferredBytes early;
 
     boolean scanned;
     long cursor;
@@ -25,7 +25,7 @@ final class LargeTable extends LargeValue {
 
     LargeTable(Spill spill, int database, int kind, int root, int count) {
         super(spill, database, kind, count);
-        this.early = new HeldBytes(spill);
+        this.early = new DeferredBytes(spill);
         this.root = root;
     }
 

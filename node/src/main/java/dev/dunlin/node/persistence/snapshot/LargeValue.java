@@ -15,7 +15,7 @@ abstract sealed class LargeValue permits LargeTable, LargeChain, LargeBlob {
     final int count;
 
     /// The encoded head: key, expiry, type and count.
-    final HeldBytes head;
+    final DeferredBytes head;
 
     /// See [EntryWriter#elementForm]. It is set with the head.
     long elementForm;
@@ -23,7 +23,7 @@ abstract sealed class LargeValue permits LargeTable, LargeChain, LargeBlob {
     int written;
 
     LargeValue(Spill spill, int database, int kind, int count) {
-        this.head = new HeldBytes(spill);
+        this.head = new DeferredBytes(spill);
         this.database = database;
         this.kind = kind;
         this.count = count;

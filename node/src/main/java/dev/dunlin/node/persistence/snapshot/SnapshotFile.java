@@ -31,18 +31,18 @@ final class SnapshotFile implements AutoCloseable {
     private final Spill spill;
 
     /// Entries that were about to change.
-    private final HeldBytes held;
+    private final DeferredBytes deferred;
 
     /// The rest of the chunk that is being placed. Nothing else may be written before it.
     private @Nullable ByteBuf placing;
 
-    private int heldDatabase;
+    private int deferredDatabase;
     private int writtenDatabase = -1;
 
     SnapshotFile(EntryWriter entries, boolean compress, RdbWriter.Trailer trailer, Spill spill) {
         this.entries = entries;
         this.spill = spill;
-        this.held = new HeldBytes(spill);
+        this.deferred = new DeferredBytes(spill);
         this.writer = new RdbWriter(PooledByteBufAllocator.DEFAULT, SLICE_BYTES, compress, trailer);
         this.values = writer.values();
     }
@@ -170,14 +170,14 @@ final class SnapshotFile implements AutoCloseable {
 
     void holdEntry(int atCut, int ref, long expireAtMs) {
         boolean isLong = entries.isLongEntry(ref);
-        ByteBuf out = held.out(isLong);
-        if (!out.isReadable() || heldDatabase != atCut) {
+        ByteBuf out = deferred.out(isLong);
+        if (!out.isReadable() || deferredDatabase != atCut) {
             RdbWriter.selectDb(values, out, atCut);
-            heldDatabase = atCut;
+            deferredDatabase = atCut;
         }
         entries.write(values, out, ref, expireAtMs);
         spill.expectValue(isLong ? out.readableBytes() : 0);
-        held.written();
+        deferred.written();
     }
 
     void holdHead(LargeValue value, long entry, long expireAtMs) {
@@ -209,21 +209,21 @@ final class SnapshotFile implements AutoCloseable {
         value.hold(values, offset, bytes);
     }
 
-    boolean hasHeldEntries() {
-        return !held.isEmpty();
+    boolean hasDeferredEntries() {
+        return !deferred.isEmpty();
     }
 
     /// Same as [#place], for the waiting entries.
-    boolean placeHeldEntries() {
+    boolean placeDeferredEntries() {
         // The chunk may select any database.
         writtenDatabase = -1;
-        return place(held);
+        return place(deferred);
     }
 
     /// Begins to make a chunk part of the file.
     ///
     /// @return false while the chunk is read from disk
-    boolean place(HeldBytes from) {
+    boolean place(DeferredBytes from) {
         placing = from.take();
         return placing != null;
     }
@@ -254,7 +254,7 @@ final class SnapshotFile implements AutoCloseable {
     @Override
     public void close() {
         writer.close();
-        held.release();
+        deferred.release();
         endPlacing();
     }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Stores the chunks of all [HeldBytes] of one snapshot: in memory, and in a [SpillFile] when there are many.
+/// Stores the chunks of all [DeferredBytes] of one snapshot: in memory, and in a [SpillFile] when there are many.
 ///
 /// ```
 /// chunks in memory, as a part of the limit

@@ -462,7 +462,7 @@ class KeyspaceSnapshotTest {
             }
             assertThat(snapshot.failure()).contains("10000 bytes");
             assertThat(snapshot.next(1000)).isNull();
-            assertThat(snapshot.heldBytes()).isZero();
+            assertThat(snapshot.deferredBytes()).isZero();
             snapshot.close();
             while (snapshot.needsSweep()) {
                 assertThat(box.released()).isFalse();

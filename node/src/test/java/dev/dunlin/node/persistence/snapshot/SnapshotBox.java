@@ -544,7 +544,7 @@ final class SnapshotBox implements AutoCloseable {
             next();
         }
         at.close();
-        assertThat(at.heldBytes()).isZero();
+        assertThat(at.deferredBytes()).isZero();
         assertThat(released).isTrue();
     }
 

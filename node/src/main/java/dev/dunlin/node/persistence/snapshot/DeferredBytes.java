@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// It is kept in chunks, which a [Spill] may move to disk. What is written between [#out] and [#written] stays in one chunk.
 ///
 /// Thread: owned by the node's loop.
-final class HeldBytes {
+final class DeferredBytes {
     /// The value that fills a chunk then usually fits into a buffer of 64 KiB.
     private static final int CHUNK_BYTES = 56 << 10;
 
@@ -24,7 +24,7 @@ final class HeldBytes {
     private final Spill spill;
     private final ArrayDeque<Spill.Chunk> chunks = new ArrayDeque<>(1);
 
-    HeldBytes(Spill spill) {
+    DeferredBytes(Spill spill) {
         this.spill = spill;
     }
 
