@@ -9,9 +9,9 @@ import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.BlockInput;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
-import dev.dunlin.backup.server.ClusterSnapshot;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
+import dev.dunlin.backup.server.ShardSnapshots;
 import dev.dunlin.backup.server.Snapshot;
 import dev.dunlin.backup.server.StandbyShards;
 import dev.dunlin.backup.store.Store;
@@ -89,7 +89,7 @@ public final class Backup {
                         progress,
                         () -> Source.read(servers, shards.run(), Manifest.NO_ARCHIVE, progress));
         try {
-            return attempt(servers, shards, ClusterSnapshot.Content.DATA, source, store, progress);
+            return attempt(servers, shards, ShardSnapshots.Content.DATA, source, store, progress);
         } catch (BackupException e) {
             if (e.kind() != BackupException.Kind.LOST) {
                 throw e;
@@ -99,7 +99,7 @@ public final class Backup {
                             + e.getMessage()
                             + "; retrying once, with snapshots that the nodes first save to disk");
             return attempt(
-                    servers, shards, ClusterSnapshot.Content.SAVED_DATA, source, store, progress);
+                    servers, shards, ShardSnapshots.Content.SAVED_DATA, source, store, progress);
         }
     }
 
@@ -115,8 +115,8 @@ public final class Backup {
             Consumer<List<LogPosition>> onStart)
             throws IOException {
         Source source = Source.read(servers, servers.shards(), firstSegment, progress);
-        try (ClusterSnapshot snapshots =
-                ClusterSnapshot.take(servers, ClusterSnapshot.Content.FOR_FOLLOWER, progress)) {
+        try (ShardSnapshots snapshots =
+                ShardSnapshots.take(servers, ShardSnapshots.Content.FOR_FOLLOWER, progress)) {
             onStart.accept(snapshots.snapshots().stream().map(Snapshot::position).toList());
             return store(snapshots, source, store, progress);
         }
@@ -125,19 +125,19 @@ public final class Backup {
     private static Made attempt(
             Servers servers,
             Servers.Attempt<List<Shard>> shards,
-            ClusterSnapshot.Content content,
+            ShardSnapshots.Content content,
             Source source,
             Store store,
             Progress progress)
             throws IOException {
-        try (ClusterSnapshot clusterSnapshot =
-                ClusterSnapshot.take(servers, shards, content, progress)) {
+        try (ShardSnapshots clusterSnapshot =
+                ShardSnapshots.take(servers, shards, content, progress)) {
             return store(clusterSnapshot, source, store, progress);
         }
     }
 
     private static Made store(
-            ClusterSnapshot snapshots, Source source, Store store, Progress progress)
+            ShardSnapshots snapshots, Source source, Store store, Progress progress)
             throws IOException {
         var backup =
                 new Backup(
@@ -151,7 +151,7 @@ public final class Backup {
         }
     }
 
-    private Made write(ClusterSnapshot clusterSnapshot, Source source, Progress progress)
+    private Made write(ShardSnapshots clusterSnapshot, Source source, Progress progress)
             throws IOException {
         var phase = progress.begin("backing up", clusterSnapshot.keys());
         Map<Snapshot, Manifest.ShardFile> files = new LinkedHashMap<>();

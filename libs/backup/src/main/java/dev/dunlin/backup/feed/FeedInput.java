@@ -50,11 +50,11 @@ final class FeedInput implements Closeable {
 
     private record Tailing(Connection log) implements State {}
 
-    private record Downloading(Connection log, SlotCopy copy) implements State {}
+    private record Downloading(Connection log, StaleSlotCopy copy) implements State {}
 
     /// @param slots those whose keys are being written
     /// @param sinceMs up to when they had all writes before
-    private record Loading(Connection log, SlotCopy copy, SlotSet slots, long sinceMs)
+    private record Loading(Connection log, StaleSlotCopy copy, SlotSet slots, long sinceMs)
             implements State {}
 
     private final String id;
@@ -244,7 +244,7 @@ final class FeedInput implements Closeable {
         } else if (System.nanoTime() - nextCopyNs >= 0) {
             notices.info("copying the slots " + stale + " from " + primary.address());
             var copy =
-                    new SlotCopy(
+                    new StaleSlotCopy(
                             follower.servers(),
                             primary.address(),
                             follower.scratch(),
@@ -282,7 +282,7 @@ final class FeedInput implements Closeable {
     }
 
     /// Only one feed loads at a time, because two may claim the same slots.
-    private boolean beginLoad(Connection log, SlotCopy copy) throws IOException {
+    private boolean beginLoad(Connection log, StaleSlotCopy copy) throws IOException {
         if (follower.isLoading()) {
             return false;
         }
@@ -338,7 +338,7 @@ final class FeedInput implements Closeable {
         sink.add(new Change(id, position.offset(), position.timeMs(), writes));
     }
 
-    private void endCopy(Connection log, SlotCopy copy, Duration pause) throws IOException {
+    private void endCopy(Connection log, StaleSlotCopy copy, Duration pause) throws IOException {
         state = new Tailing(log);
         nextCopyNs = System.nanoTime() + pause.toNanos();
         copy.close();
@@ -353,12 +353,12 @@ final class FeedInput implements Closeable {
         switch (ended) {
             case Disconnected _ -> {}
             case Tailing(Connection log) -> log.tail().close();
-            case Downloading(Connection log, SlotCopy copy) -> close(log, copy);
+            case Downloading(Connection log, StaleSlotCopy copy) -> close(log, copy);
             case Loading loading -> close(loading.log(), loading.copy());
         }
     }
 
-    private static void close(Connection log, SlotCopy copy) throws IOException {
+    private static void close(Connection log, StaleSlotCopy copy) throws IOException {
         try (LogTail _ = log.tail()) {
             copy.close();
         }

@@ -6,7 +6,7 @@
 /// ```
 /// primary --> LogTail --> FeedInput --+
 /// primary --> LogTail --> FeedInput --+--> FeedRules --> Sink
-///         `-> SlotCopy ---^
+///         `-> StaleSlotCopy ---^
 /// ```
 @NullMarked
 package dev.dunlin.backup.feed;

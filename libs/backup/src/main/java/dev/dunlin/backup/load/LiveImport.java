@@ -5,10 +5,10 @@ import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
-import dev.dunlin.backup.server.ClusterSnapshot;
 import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
+import dev.dunlin.backup.server.ShardSnapshots;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -102,9 +102,9 @@ public final class LiveImport {
         Instant began = Instant.now();
         try (var open = new Resources();
                 var expiry = new ExpiryHold();
-                ClusterSnapshot clusterSnapshot =
-                        ClusterSnapshot.take(
-                                source, ClusterSnapshot.Content.DATA_AND_WRITES, progress);
+                ShardSnapshots clusterSnapshot =
+                        ShardSnapshots.take(
+                                source, ShardSnapshots.Content.DATA_AND_WRITES, progress);
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             try {
                 List<ServerInput> inputs =

@@ -11,10 +11,10 @@ import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.backup.run.ScratchFile;
-import dev.dunlin.backup.server.ClusterSnapshot;
 import dev.dunlin.backup.server.LogLink;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
+import dev.dunlin.backup.server.ShardSnapshots;
 import dev.dunlin.backup.server.Snapshot;
 import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.SlotSet;
@@ -63,7 +63,7 @@ final class ServerInput implements Input {
     /// {@return an input for each shard, without its later writes}
     static List<ServerInput> download(
             Servers source, Path scratch, Resources open, Progress progress) throws IOException {
-        try (var cluster = ClusterSnapshot.take(source, ClusterSnapshot.Content.DATA, progress)) {
+        try (var cluster = ShardSnapshots.take(source, ShardSnapshots.Content.DATA, progress)) {
             return download(cluster, scratch, open, progress, _ -> {});
         }
     }
@@ -72,7 +72,7 @@ final class ServerInput implements Input {
     ///
     /// @param then gets each input as soon as it has its snapshot
     static List<ServerInput> download(
-            ClusterSnapshot cluster,
+            ShardSnapshots cluster,
             Path scratch,
             Resources open,
             Progress progress,

@@ -4,8 +4,8 @@ package dev.dunlin.backup.load;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
-import dev.dunlin.backup.server.ClusterSnapshot;
 import dev.dunlin.backup.server.Link;
+import dev.dunlin.backup.server.ShardSnapshots;
 import dev.dunlin.base.cluster.SlotSet;
 import java.io.Closeable;
 import java.io.IOException;
@@ -132,8 +132,7 @@ final class StagedInput implements Input, Closeable {
         files.close();
         replay(part);
         try (var snapshot =
-                ClusterSnapshot.take(
-                        pass.target().servers(), ClusterSnapshot.Content.DATA, quiet)) {
+                ShardSnapshots.take(pass.target().servers(), ShardSnapshots.Content.DATA, quiet)) {
             Input result =
                     ServerInput.download(snapshot, scratch, files, quiet, _ -> {}).getFirst();
             last = result;

@@ -48,7 +48,7 @@ public final class Snapshot {
     private final boolean checksPosition;
 
     /// Returns when the server has begun the snapshot.
-    public Snapshot(Shard shard, Link link, ClusterSnapshot.Content content) throws IOException {
+    public Snapshot(Shard shard, Link link, ShardSnapshots.Content content) throws IOException {
         this.shard = shard;
         this.link = link;
         ServerInfo before = link.info();
@@ -64,9 +64,9 @@ public final class Snapshot {
         }
         keys = before.keys();
         checksPosition =
-                content != ClusterSnapshot.Content.FOR_FOLLOWER
+                content != ShardSnapshots.Content.FOR_FOLLOWER
                         && FeedStatus.of(before.fields()).role() == Pairing.Role.STANDBY;
-        boolean withWrites = content == ClusterSnapshot.Content.DATA_AND_WRITES;
+        boolean withWrites = content == ShardSnapshots.Content.DATA_AND_WRITES;
         Matcher answer = FULL_SYNC.matcher(request(content));
         if (!answer.matches()) {
             throw link.notRedis();
@@ -80,14 +80,14 @@ public final class Snapshot {
     }
 
     /// {@return the reply to PSYNC}
-    private String request(ClusterSnapshot.Content content) throws IOException {
-        boolean withWrites = content == ClusterSnapshot.Content.DATA_AND_WRITES;
-        boolean streamed = withWrites || content == ClusterSnapshot.Content.DATA;
+    private String request(ShardSnapshots.Content content) throws IOException {
+        boolean withWrites = content == ShardSnapshots.Content.DATA_AND_WRITES;
+        boolean streamed = withWrites || content == ShardSnapshots.Content.DATA;
         try {
             if (streamed) {
                 link.call("REPLCONF", "capa", "eof");
             }
-            ofRedis = LogLink.announce(link, content == ClusterSnapshot.Content.FOR_FOLLOWER);
+            ofRedis = LogLink.announce(link, content == ShardSnapshots.Content.FOR_FOLLOWER);
             if (!withWrites) {
                 link.attempt("REPLCONF", "rdb-only", 1);
             }

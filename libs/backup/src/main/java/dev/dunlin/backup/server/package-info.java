@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Talks to running servers, as a client and as a replica.
 ///
-/// Read first: [Servers], [ClusterSnapshot], [Link].
+/// Read first: [Servers], [ShardSnapshots], [Link].
 @NullMarked
 package dev.dunlin.backup.server;
 

@@ -177,7 +177,7 @@ public final class Switchover implements Closeable {
     }
 
     private void approve() throws IOException {
-        warnings = ShardDurability.warnings(durability(Side.OTHER), durability(Side.OWN));
+        warnings = DurabilitySettings.warnings(durability(Side.OTHER), durability(Side.OWN));
         approval.accept(
                 new Plan(
                         PairStatus.of(report(Side.OTHER)),
@@ -185,10 +185,10 @@ public final class Switchover implements Closeable {
                         warnings));
     }
 
-    private List<ShardDurability> durability(Side side) throws IOException {
+    private List<DurabilitySettings> durability(Side side) throws IOException {
         return ShardLink.each(
                 links(side),
-                shard -> ShardDurability.of(shard.report().feed().shape(), shard.link().info()));
+                shard -> DurabilitySettings.of(shard.report().feed().shape(), shard.link().info()));
     }
 
     private void copyUsers() throws IOException {

@@ -12,14 +12,14 @@ import java.util.List;
 ///
 /// @param syncsToDisk whether a reply waits for the disk. Only lossless shards report that
 /// @param copiesMin how many nodes must have a write in lossless mode
-record ShardDurability(
+record DurabilitySettings(
         boolean lossless,
         boolean syncsToDisk,
         long copiesMin,
         boolean appendOnly,
         boolean replicated) {
-    static ShardDurability of(FeedReport.Shape shape, ServerInfo info) {
-        return new ShardDurability(
+    static DurabilitySettings of(FeedReport.Shape shape, ServerInfo info) {
+        return new DurabilitySettings(
                 shape.lossless(),
                 info.text("durability_strength").equals("disk"),
                 Math.max(1, info.number("durability_min_copies")),
@@ -28,9 +28,10 @@ record ShardDurability(
     }
 
     /// {@return in what the standby is weaker than the active cluster} Each counts as its weakest shards.
-    static List<String> warnings(List<ShardDurability> active, List<ShardDurability> standby) {
-        ShardDurability from = active.stream().reduce(ShardDurability::weakest).orElseThrow();
-        ShardDurability to = standby.stream().reduce(ShardDurability::weakest).orElseThrow();
+    static List<String> warnings(
+            List<DurabilitySettings> active, List<DurabilitySettings> standby) {
+        DurabilitySettings from = active.stream().reduce(DurabilitySettings::weakest).orElseThrow();
+        DurabilitySettings to = standby.stream().reduce(DurabilitySettings::weakest).orElseThrow();
         List<String> warnings = new ArrayList<>();
         if (from.lossless && !to.lossless) {
             warnings.add(
@@ -63,8 +64,8 @@ record ShardDurability(
         return warnings;
     }
 
-    private ShardDurability weakest(ShardDurability other) {
-        return new ShardDurability(
+    private DurabilitySettings weakest(DurabilitySettings other) {
+        return new DurabilitySettings(
                 lossless && other.lossless,
                 syncsToDisk && other.syncsToDisk,
                 Math.min(copiesMin, other.copiesMin),

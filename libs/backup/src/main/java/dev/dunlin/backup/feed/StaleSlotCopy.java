@@ -8,10 +8,10 @@ import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.ScratchFile;
 import dev.dunlin.backup.run.Task;
-import dev.dunlin.backup.server.ClusterSnapshot;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
+import dev.dunlin.backup.server.ShardSnapshots;
 import dev.dunlin.backup.server.Snapshot;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.LogPosition;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// A snapshot of one shard, from which stale slots are copied. It is downloaded and checked before any key is deleted.
 ///
 /// Thread: the follower's. The download and the reading have threads of their own.
-final class SlotCopy implements Closeable {
+final class StaleSlotCopy implements Closeable {
     private static final int CHUNK_BYTES = 256 << 10;
 
     private static final int WHOLE_STREAM_BYTES_MAX = 64 << 20;
@@ -67,7 +67,7 @@ final class SlotCopy implements Closeable {
     private int slot;
 
     /// @param limits see [Sink#requestLimits]
-    SlotCopy(
+    StaleSlotCopy(
             Servers servers,
             HostPort address,
             Path scratch,
@@ -87,7 +87,7 @@ final class SlotCopy implements Closeable {
                     new Snapshot(
                             new Shard(address, "", SlotSet.ALL),
                             link,
-                            ClusterSnapshot.Content.FOR_FOLLOWER);
+                            ShardSnapshots.Content.FOR_FOLLOWER);
             int[] keys =
                     snapshot.copy(
                             (piece, index, count) -> {

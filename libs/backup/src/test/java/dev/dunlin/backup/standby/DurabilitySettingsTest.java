@@ -10,10 +10,10 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ShardDurabilityTest {
-    private static ShardDurability shard(String words) {
+class DurabilitySettingsTest {
+    private static DurabilitySettings shard(String words) {
         int replicas = words.contains("replica") ? 1 : 0;
-        return ShardDurability.of(
+        return DurabilitySettings.of(
                 new FeedReport.Shape(
                         false,
                         1,
@@ -40,14 +40,14 @@ class ShardDurabilityTest {
     })
     void givenOneWeakerShard_whenCompared_thenOnlyTheSwitchoverToItsClusterWarns(
             String strong, String weak, String warning) {
-        List<ShardDurability> stronger = List.of(shard(strong));
-        List<ShardDurability> weaker = List.of(shard(strong), shard(weak));
+        List<DurabilitySettings> stronger = List.of(shard(strong));
+        List<DurabilitySettings> weaker = List.of(shard(strong), shard(weak));
 
-        assertThat(ShardDurability.warnings(stronger, weaker))
+        assertThat(DurabilitySettings.warnings(stronger, weaker))
                 .singleElement()
                 .asString()
                 .contains(warning);
-        assertThat(ShardDurability.warnings(weaker, stronger)).isEmpty();
-        assertThat(ShardDurability.warnings(stronger, stronger)).isEmpty();
+        assertThat(DurabilitySettings.warnings(weaker, stronger)).isEmpty();
+        assertThat(DurabilitySettings.warnings(stronger, stronger)).isEmpty();
     }
 }

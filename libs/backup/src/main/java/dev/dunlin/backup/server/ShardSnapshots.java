@@ -14,7 +14,7 @@ import java.util.List;
 /// A slot that migrated between the starts of two snapshots could be missing from both. So all
 /// snapshots start together, and are valid only if the slot owners before and after are the same. A
 /// later migration does not change a snapshot.
-public final class ClusterSnapshot implements Closeable {
+public final class ShardSnapshots implements Closeable {
     /// What the servers are asked for.
     public enum Content {
         /// The data, sent while the snapshot is made. A busy node gives up if the reader stalls.
@@ -30,24 +30,24 @@ public final class ClusterSnapshot implements Closeable {
     private final Resources links = new Resources();
     private List<Snapshot> snapshots = List.of();
 
-    private ClusterSnapshot() {}
+    private ShardSnapshots() {}
 
-    public static ClusterSnapshot take(Servers servers, Content content, Progress progress)
+    public static ShardSnapshots take(Servers servers, Content content, Progress progress)
             throws IOException {
         return take(servers, servers::shards, content, progress);
     }
 
     /// @param chosen finds the shards to take
-    public static ClusterSnapshot take(
+    public static ShardSnapshots take(
             Servers servers,
             Servers.Attempt<List<Shard>> chosen,
             Content content,
             Progress progress)
             throws IOException {
         progress.begin("asking for snapshots", 0);
-        Servers.Attempt<ClusterSnapshot> attempt =
+        Servers.Attempt<ShardSnapshots> attempt =
                 () -> {
-                    var clusterSnapshot = new ClusterSnapshot();
+                    var clusterSnapshot = new ShardSnapshots();
                     try {
                         List<Shard> shards = chosen.run();
                         clusterSnapshot.snapshots =
