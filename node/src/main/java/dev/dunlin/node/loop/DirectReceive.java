@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads a socket into the loop's one buffer and calls its receiver, without Netty's pipeline (ADR 76).
 ///
 /// This is possible under epoll. It handles only the event that bytes have arrived. The channel handles all others:
-/// the end of the input, a hang-up, and room for writing. With TLS, a [RecordReader] comes before the receiver.
+/// the end of the input, a hang-up, and room for writing. With TLS, a [TlsRecordReader] comes before the receiver.
 ///
 /// [#start] is called with every transport, so no static field may need epoll's native library.
 ///
@@ -86,7 +86,7 @@ public final class DirectReceive implements EpollIoHandle {
             MaxMessagesRecvByteBufAllocator reads = channel.config().getRecvByteBufAllocator();
             DirectReceive direct = channel.attr(OF_CHANNEL).get();
             ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
-            direct.receiver = tls == null ? receiver : RecordReader.of(tls, receiver);
+            direct.receiver = tls == null ? receiver : TlsRecordReader.of(tls, receiver);
             direct.readsMax = reads.maxMessagesPerRead();
         }
     }

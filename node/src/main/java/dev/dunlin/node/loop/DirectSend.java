@@ -21,7 +21,7 @@ public final class DirectSend {
     private final @Nullable Socket socket;
 
     /// Null without TLS, and if there is no `socket`.
-    private final @Nullable RecordWriter records;
+    private final @Nullable TlsRecordWriter records;
 
     /// @param channel with its TLS handler, if it gets one
     public DirectSend(Channel channel) {
@@ -32,7 +32,7 @@ public final class DirectSend {
                         ? open
                         : null;
         ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
-        records = socket == null || tls == null ? null : new RecordWriter(tls);
+        records = socket == null || tls == null ? null : new TlsRecordWriter(tls);
     }
 
     /// {@return the socket, unless it cannot be used or earlier bytes are waiting} Bytes that wait for

@@ -3,7 +3,7 @@ package dev.dunlin.node.network;
 
 import dev.dunlin.clusterbus.transport.RareWarning;
 import dev.dunlin.node.loop.BufferMemory;
-import dev.dunlin.node.loop.RecordReader;
+import dev.dunlin.node.loop.TlsRecordReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// not sent.
 ///
 /// Thread: the connection's loop.
-public final class TlsHandler extends SslHandler implements RecordReader.Handler {
+public final class TlsHandler extends SslHandler implements TlsRecordReader.Handler {
     /// A handshake with more unprocessed bytes does not wait in the queue.
     private static final int QUEUED_BYTES_MAX = 32 * 1024;
 

@@ -9,9 +9,9 @@ import dev.dunlin.node.disk.DiskBudget;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.memory.MemoryAccount;
 import dev.dunlin.node.persistence.snapshot.KeyspaceSnapshot;
+import dev.dunlin.node.persistence.snapshot.OldValuesFile;
 import dev.dunlin.node.persistence.snapshot.SnapshotForm;
 import dev.dunlin.node.persistence.snapshot.Spill;
-import dev.dunlin.node.persistence.snapshot.SpillFile;
 import dev.dunlin.node.replication.SnapshotPace;
 import dev.dunlin.store.keyspace.Keyspace;
 import java.nio.file.Path;
@@ -130,7 +130,7 @@ public final class Snapshots {
         }
         reserved.remove(forUse);
         Path directory = Path.of(settings.get(Directives.DIR));
-        var file = new SpillFile(directory, diskBudget, background, loop::submit);
+        var file = new OldValuesFile(directory, diskBudget, background, loop::submit);
         rules = rules(settings);
         var oldValues = new Spill(rules.heldBytesMax(), file, this::spilled);
         KeyspaceSnapshot opened =

@@ -92,7 +92,7 @@ final class FeedReader implements AutoCloseable {
         if (!isOnDisk() || reading || blocks.size() == BLOCKS_MAX) {
             return;
         }
-        SpillFile file = spill.fileAt(diskOffset);
+        LogSpillFile file = spill.fileAt(diskOffset);
         long end = Math.min(file.endOffset(), spill.endOffset());
         int bytes = (int) Math.min(BLOCK_BYTES, end - diskOffset);
         reading = true;

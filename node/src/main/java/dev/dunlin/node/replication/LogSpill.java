@@ -29,7 +29,7 @@ final class LogSpill implements AutoCloseable {
     private LogReaderLimit limit;
 
     /// Oldest first, without gaps.
-    private final ArrayDeque<SpillFile> files = new ArrayDeque<>();
+    private final ArrayDeque<LogSpillFile> files = new ArrayDeque<>();
 
     /// Keeps in memory what follows the files. Null while no reader needs the disk.
     private @Nullable LogReader end;
@@ -103,7 +103,7 @@ final class LogSpill implements AutoCloseable {
                 reader.fail(outOfMemory());
             }
         }
-        files.forEach(SpillFile::close);
+        files.forEach(LogSpillFile::close);
         files.clear();
         if (end != null) {
             end.close();
@@ -125,8 +125,8 @@ final class LogSpill implements AutoCloseable {
         return Objects.requireNonNull(end).copy(onAvailable);
     }
 
-    SpillFile fileAt(long offset) {
-        for (SpillFile file : files) {
+    LogSpillFile fileAt(long offset) {
+        for (LogSpillFile file : files) {
             if (offset >= file.startOffset() && offset < file.endOffset()) {
                 return file;
             }
@@ -189,14 +189,14 @@ final class LogSpill implements AutoCloseable {
         long offset = from.offset();
         if (files.isEmpty() || files.getLast().endOffset() == offset) {
             files.add(
-                    new SpillFile(
+                    new LogSpillFile(
                             host.snapshotDirectory(),
                             offset,
                             offset + LagRules.fileBytes(limit),
                             host.background(),
                             loop));
         }
-        SpillFile file = files.getLast();
+        LogSpillFile file = files.getLast();
         long until = Math.min(offset + bytesMax, file.endOffset());
         List<ByteBuf> slices = new ArrayList<>();
         try (LogReader batch = from.copy(() -> {})) {

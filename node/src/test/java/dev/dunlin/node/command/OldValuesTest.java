@@ -9,8 +9,8 @@ import dev.dunlin.node.disk.DiskBudget;
 import dev.dunlin.node.disk.DiskSpace;
 import dev.dunlin.node.persistence.snapshot.KeyspaceLoader;
 import dev.dunlin.node.persistence.snapshot.KeyspaceSnapshot;
+import dev.dunlin.node.persistence.snapshot.OldValuesFile;
 import dev.dunlin.node.persistence.snapshot.Spill;
-import dev.dunlin.node.persistence.snapshot.SpillFile;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.testkit.SnapshotFiles;
 import dev.dunlin.testkit.Repetition;
@@ -192,7 +192,7 @@ class OldValuesTest {
             this.spill =
                     new Spill(
                             MEMORY_BYTES_MAX,
-                            new SpillFile(dir, budget, tasks::add, tasks::add),
+                            new OldValuesFile(dir, budget, tasks::add, tasks::add),
                             () -> {});
         }
 

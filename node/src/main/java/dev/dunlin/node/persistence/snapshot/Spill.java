@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Stores the chunks of all [DeferredBytes] of one snapshot: in memory, and in a [SpillFile] when there are many.
+/// Stores the chunks of all [DeferredBytes] of one snapshot: in memory, and in a [OldValuesFile] when there are many.
 ///
 /// ```
 /// chunks in memory, as a part of the limit
@@ -60,7 +60,7 @@ public final class Spill {
     }
 
     private final long memoryBytesMax;
-    private final @Nullable SpillFile file;
+    private final @Nullable OldValuesFile file;
     private final Runnable onProgress;
     private Runnable onTransfer = () -> {};
 
@@ -86,7 +86,7 @@ public final class Spill {
     /// @param memoryBytesMax the limit
     /// @param file null to keep everything in memory
     /// @param onProgress called after each transfer
-    public Spill(long memoryBytesMax, @Nullable SpillFile file, Runnable onProgress) {
+    public Spill(long memoryBytesMax, @Nullable OldValuesFile file, Runnable onProgress) {
         this.memoryBytesMax = memoryBytesMax;
         this.file = file;
         this.onProgress = onProgress;
@@ -310,10 +310,10 @@ public final class Spill {
         onProgress.run();
     }
 
-    private static List<SpillFile.Extent> extents(List<Chunk> batch) {
+    private static List<OldValuesFile.Extent> extents(List<Chunk> batch) {
         return batch.stream()
                 .map(chunk ->
-                        new SpillFile.Extent(
+                        new OldValuesFile.Extent(
                                 chunk.position, requireNonNull(chunk.buffer).retainedDuplicate()))
                 .toList();
     }

@@ -14,7 +14,7 @@ import javax.net.ssl.SSLException;
 /// Encrypts one TLS record for [DirectSend], with the engine of the connection's `SslHandler`.
 ///
 /// Thread: owned by the node's loop.
-final class RecordWriter {
+final class TlsRecordWriter {
     private static final int PLAIN_BYTES_MAX = 16 * 1024;
 
     /// Session tickets may precede the record.
@@ -37,7 +37,7 @@ final class RecordWriter {
     private final Output output = OF_LOOP.get();
 
     /// @param context that of the `SslHandler`
-    RecordWriter(ChannelHandlerContext context) {
+    TlsRecordWriter(ChannelHandlerContext context) {
         this.context = context;
         this.handler = (SslHandler) context.handler();
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// `SslHandler`. The handler gets all else: handshakes, incomplete records, and the alerts of TLS 1.2.
 ///
 /// Thread: owned by the node's loop.
-public final class RecordReader implements DirectReceive.Receiver {
+public final class TlsRecordReader implements DirectReceive.Receiver {
     // The header of a record: type, version, length (RFC 8446, 5.1).
     private static final int HEADER_BYTES = 5;
     private static final int LENGTH_AT = 3;
@@ -56,7 +56,7 @@ public final class RecordReader implements DirectReceive.Receiver {
     /// Whether the handler has got bytes in this turn.
     private boolean passedOn;
 
-    private RecordReader(
+    private TlsRecordReader(
             ChannelHandlerContext context,
             Handler handler,
             SSLEngine engine,
@@ -71,12 +71,12 @@ public final class RecordReader implements DirectReceive.Receiver {
     /// handshake at any time.
     ///
     /// @param context that of the `SslHandler`
-    static @Nullable RecordReader of(
+    static @Nullable TlsRecordReader of(
             ChannelHandlerContext context, DirectReceive.Receiver receiver) {
         SSLEngine engine = ((SslHandler) context.handler()).engine();
         return context.handler() instanceof Handler handler
                         && engine instanceof ReferenceCountedOpenSslEngine
-                ? new RecordReader(context, handler, engine, receiver)
+                ? new TlsRecordReader(context, handler, engine, receiver)
                 : null;
     }
 
@@ -126,7 +126,7 @@ public final class RecordReader implements DirectReceive.Receiver {
                 return false;
             }
             if (result.getHandshakeStatus() == SSLEngineResult.HandshakeStatus.NEED_WRAP) {
-                new RecordWriter(context).sendOwnRecords();
+                new TlsRecordWriter(context).sendOwnRecords();
             }
             if (result.bytesProduced() == 0 && handler.hasCloseNotify()) {
                 return true;

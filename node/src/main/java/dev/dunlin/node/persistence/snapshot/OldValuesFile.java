@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 /// The [DiskBudget] limits its size.
 ///
 /// Thread: called on the node's loop, one transfer at a time. Each transfer runs in the background, and owns the file until it has ended.
-public final class SpillFile {
-    private static final Logger LOG = LoggerFactory.getLogger(SpillFile.class);
+public final class OldValuesFile {
+    private static final Logger LOG = LoggerFactory.getLogger(OldValuesFile.class);
 
     /// @param bytes its readable bytes are written, or overwritten by a read; the transfer releases it
     record Extent(long position, ByteBuf bytes) {}
@@ -52,7 +52,7 @@ public final class SpillFile {
     private boolean used;
 
     /// @param loop rejects tasks once the loop has ended
-    public SpillFile(Path directory, DiskBudget budget, Executor background, Executor loop) {
+    public OldValuesFile(Path directory, DiskBudget budget, Executor background, Executor loop) {
         this.directory = directory;
         this.budget = budget;
         this.background = background;

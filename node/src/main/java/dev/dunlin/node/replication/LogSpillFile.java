@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread: methods and callbacks run on the node's loop, and the I/O in the background. One write may run at a time, beside reads of
 /// what earlier writes have completed.
-final class SpillFile implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(SpillFile.class);
+final class LogSpillFile implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LogSpillFile.class);
 
     private final Path directory;
     private final long startOffset;
@@ -40,7 +40,7 @@ final class SpillFile implements AutoCloseable {
     private volatile @Nullable FileChannel file;
 
     /// @param endOffset the offset of the log at which the file is full
-    SpillFile(
+    LogSpillFile(
             Path directory, long startOffset, long endOffset, Executor background, Executor loop) {
         this.directory = directory;
         this.startOffset = startOffset;
