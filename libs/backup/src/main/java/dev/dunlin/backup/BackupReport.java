@@ -44,7 +44,7 @@ public record BackupReport(Servers servers, Progress progress) {
                             KnownCopy.OPTION,
                             new KnownCopy(kind, place, timeMs, backup.parts())
                                     .shortened()
-                                    .toString()));
+                                    .encode()));
         }
         try {
             tell(commands);

@@ -55,8 +55,7 @@ public final class KnownCopies {
         replace(KnownCopyRules.withoutRejoined(stored, view));
         Map<String, String> fields = new LinkedHashMap<>();
         KnownCopyRules.shown(stored, view, unixMs.getAsLong())
-                .forEach(copy ->
-                        fields.put(KnownCopy.FIELD_PREFIX + fields.size(), copy.toString()));
+                .forEach(copy -> fields.put(KnownCopy.FIELD_PREFIX + fields.size(), copy.encode()));
         return fields;
     }
 
@@ -83,6 +82,6 @@ public final class KnownCopies {
             return;
         }
         stored = next;
-        files.replace(file, next.stream().map(KnownCopy::toString).toList());
+        files.replace(file, next.stream().map(KnownCopy::encode).toList());
     }
 }

@@ -41,8 +41,7 @@ public record KnownCopy(Kind kind, String place, long timeMs, List<Part> parts) 
             return new Part(SlotSet.parse(halves[1]), Long.parseLong(halves[0]));
         }
 
-        @Override
-        public String toString() {
+        private String encode() {
             return keys + "@" + slots;
         }
     }
@@ -67,7 +66,7 @@ public record KnownCopy(Kind kind, String place, long timeMs, List<Part> parts) 
                 .toList();
     }
 
-    /// {@return empty unless it is a text of [#toString]}
+    /// {@return empty unless it is a text of [#encode]}
     public static Optional<KnownCopy> parse(String text) {
         try {
             Fields fields = Fields.parse(text);
@@ -102,18 +101,23 @@ public record KnownCopy(Kind kind, String place, long timeMs, List<Part> parts) 
 
     /// {@return the same copy with a single part, if the text would be too long otherwise}
     public KnownCopy shortened() {
-        return toString().length() <= TEXT_BYTES_MAX
+        return encode().length() <= TEXT_BYTES_MAX
                 ? this
                 : new KnownCopy(kind, place, timeMs, List.of(new Part(SlotSet.ALL, -1)));
     }
 
-    @Override
-    public String toString() {
+    /// {@return the text that is stored and sent}
+    public String encode() {
         return new Fields()
                 .add("kind", kind.name().toLowerCase(Locale.ROOT))
                 .add("place", place.replace("%", "%25").replace("+", "%2B").replace(";", "%3B"))
                 .add("time", timeMs)
-                .addAll("keys", parts)
-                .toString();
+                .addAll("keys", parts, Part::encode)
+                .encode();
+    }
+
+    @Override
+    public String toString() {
+        return encode();
     }
 }

@@ -83,7 +83,7 @@ public record RestartLoss(
                 .add("keys-loaded", keysLoaded)
                 .add("expected", expected)
                 .add("kept", keptKeys)
-                .addAll("copy", copies, copy -> URLEncoder.encode(copy.toString(), UTF_8))
+                .addAll("copy", copies, copy -> URLEncoder.encode(copy.encode(), UTF_8))
                 .encode();
     }
 
