@@ -8,16 +8,19 @@ import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.SystemTest;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.cluster.RedisClusterClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +37,20 @@ class UpgradeTest {
     private static final String FIRST_WITH_LOSSLESS = "03b7e32b";
     private static final String VERSION_1_0_0 = "0c5584e7";
     private static final String FIRST_WITH_STANDBY = "3d15536b";
+    private static final String FIRST_WITH_JSON = "b7435901";
+
+    /// Records a value in a document. The other writes have another result in 1.1.0, and must still leave all copies equal.
+    private static final String JSON_WRITES =
+            """
+            local key = KEYS[1]
+            redis.call('JSON.SET', key, '$', '{"values":[]}', 'NX')
+            redis.call('JSON.SET', key, '$.shop', '{"fees":[100,5],"owner":"ann","price":{"price":5},"users":[{"roles":["admin","dev"]}]}')
+            redis.call('JSON.NUMINCRBY', key, '$.shop..[?(@>50)]', 10)
+            redis.call('JSON.DEL', key, '$.shop.users[?(@.roles[*]!="admin")]')
+            redis.call('JSON.SET', key, '$.shop..price', '{"price":6}')
+            redis.call('JSON.ARRAPPEND', key, '$.values', ARGV[1])
+            return 'OK'
+            """;
 
     @TempDir private static Path releases;
     @TempDir private Path temp;
@@ -96,7 +113,13 @@ class UpgradeTest {
 
     /// `-Dupgrade.from=COMMIT,...` chooses the releases.
     static List<Arguments> releasesAndModes() {
-        String all = String.join(",", FIRST_WITH_LOSSLESS, VERSION_1_0_0, FIRST_WITH_STANDBY);
+        String all =
+                String.join(
+                        ",",
+                        FIRST_WITH_LOSSLESS,
+                        VERSION_1_0_0,
+                        FIRST_WITH_STANDBY,
+                        FIRST_WITH_JSON);
         List<Arguments> cases = new ArrayList<>();
         for (String release : System.getProperty("upgrade.from", all).split(",", -1)) {
             for (String options : List.of("--shards 3", "--durability lossless", "--shards 1")) {
@@ -138,6 +161,55 @@ class UpgradeTest {
             assertThat(runOld(release, cluster, node, "config", "get")).contains("100mb");
             assertThat(missing(cluster, acknowledged)).isEmpty();
         }
+    }
+
+    /// Each shard has members of both releases for a while, and its primary changes from one to the other.
+    @ParameterizedTest
+    @ValueSource(strings = {"--shards 3", "--durability lossless", "--shards 1"})
+    void givenJsonDocumentsUnderLoad_whenUpgraded_thenNoWriteIsLostAndAllCopiesAreEqual(
+            String options) throws Exception {
+        Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+        Path node = program(FIRST_WITH_JSON);
+        try (var cluster = new TestCluster(temp, node, options.split(" "))) {
+            runOld(FIRST_WITH_JSON, cluster, node, cluster.upArguments());
+            try (var load = documentLoad(cluster, acknowledged)) {
+                load.awaitWrites(200);
+                endControlPlane(cluster);
+                cluster.up();
+                assertAllRun(FIRST_WITH_JSON, cluster);
+                DunlinNode.program(temp);
+                cluster.ok("restart", "--yes", "--settle", "1");
+                assertThat(nodesRunning(FIRST_WITH_JSON, cluster)).isZero();
+                load.awaitWrites(100);
+                load.stop();
+
+                assertThat(missing(acknowledged, key -> recordedValues(load, key))).isEmpty();
+            }
+            assertThat(cluster.ok("compare").out()).endsWith("EQUAL\n").doesNotContain(" 0 keys");
+        }
+    }
+
+    private static WriteLoad documentLoad(TestCluster cluster, Set<String> acknowledged) {
+        return new WriteLoad(
+                RedisURI.builder().withHost("127.0.0.1").withPort(cluster.port(0)),
+                (commands, key, value) -> {
+                    String reply =
+                            commands.eval(
+                                    JSON_WRITES, ScriptOutputType.VALUE, new String[] {key}, value);
+                    acknowledged.add(key + " " + value);
+                    return reply;
+                });
+    }
+
+    private static List<String> recordedValues(WriteLoad load, String key) {
+        String json =
+                load.connection()
+                        .sync()
+                        .eval(
+                                "return redis.call('JSON.GET', KEYS[1], '$.values[*]') or ''",
+                                ScriptOutputType.VALUE,
+                                key);
+        return List.of(json.split("\\D", -1));
     }
 
     private static void assertAllRun(String release, TestCluster cluster) {
@@ -192,20 +264,22 @@ class UpgradeTest {
         assertThat(cluster.status().at("/durability/mode").asText()).isEqualTo("lossless");
     }
 
-    /// @param members each a key, a space and a member of that set
     private static Set<String> missing(TestCluster cluster, Set<String> members) {
-        var missing = new HashSet<>(members);
         try (var client = RedisClusterClient.create("redis://" + cluster.address(0));
                 var connection = client.connect()) {
-            members.stream()
-                    .map(member -> member.substring(0, member.indexOf(' ')))
-                    .distinct()
-                    .forEach(key ->
-                            connection
-                                    .sync()
-                                    .smembers(key)
-                                    .forEach(found -> missing.remove(key + " " + found)));
+            return missing(members, connection.sync()::smembers);
         }
+    }
+
+    /// @param members each a key, a space and one of its members
+    private static Set<String> missing(
+            Set<String> members, Function<String, Collection<String>> read) {
+        var missing = new HashSet<>(members);
+        members.stream()
+                .map(member -> member.substring(0, member.indexOf(' ')))
+                .distinct()
+                .forEach(
+                        key -> read.apply(key).forEach(found -> missing.remove(key + " " + found)));
         return missing;
     }
 
