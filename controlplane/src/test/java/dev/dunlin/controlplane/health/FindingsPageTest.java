@@ -24,7 +24,7 @@ class FindingsPageTest {
             | Severity | Meaning |
             |---|---|
             | ERROR | Some data cannot be served, or the nodes contradict each other. |
-            | WARN | The cluster works, but is at risk if something else fails. With `--fail-on warn`, every warning makes `check` fail. |
+            | WARN | The cluster works, but is at risk if something else fails. [Some warnings](../operate/health.md#the-exit-status-of-check) make `check` fail. |
             | INFO | A note. |
 
             `check --production` adds the findings of [its items](../operate/production.md#what-the-command-checks). Commands in the last
