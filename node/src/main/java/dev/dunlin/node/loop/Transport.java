@@ -21,6 +21,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.channel.uring.IoUring;
 import io.netty.channel.uring.IoUringChannelOption;
+import io.netty.channel.uring.IoUringIoHandler;
 import io.netty.channel.uring.IoUringServerDomainSocketChannel;
 import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.channel.uring.IoUringSocketChannel;
@@ -37,7 +38,7 @@ public enum Transport {
             "io_uring",
             IoUringSocketChannel.class,
             IoUringServerSocketChannel.class,
-            UringHandler::newFactory),
+            IoUringIoHandler::newFactory),
     EPOLL(
             "epoll",
             EpollSocketChannel.class,
