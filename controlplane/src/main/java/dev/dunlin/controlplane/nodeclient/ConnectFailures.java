@@ -7,12 +7,31 @@ import io.lettuce.core.RedisCommandTimeoutException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.security.cert.CertificateException;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
 /// Tells why a connection to a node did not come about, and which option may help.
 final class ConnectFailures {
+    private static final String CAUSE_LOST = "RedisHandshakeHandler not registered";
+    private static final int TRIES_MAX = 3;
+
     private ConnectFailures() {}
+
+    /// Connects again if Lettuce has lost the cause of a failure. It does so if the handshake fails
+    /// before the calling thread has begun to wait for it. A wrong password must not be missed.
+    static <T> CompletableFuture<T> withCause(Supplier<CompletableFuture<T>> connect) {
+        CompletableFuture<T> result = connect.get();
+        for (int tries = 1; tries < TRIES_MAX; tries++) {
+            result =
+                    result.exceptionallyCompose(e ->
+                            rootText(e).equals(CAUSE_LOST)
+                                    ? connect.get()
+                                    : CompletableFuture.failedFuture(e));
+        }
+        return result;
+    }
 
     static NodeException explain(HostPort node, Throwable error, boolean tls) {
         String text = rootText(error);

@@ -171,6 +171,11 @@ final class NodeConnections implements AutoCloseable {
 
     private CompletableFuture<StatefulRedisConnection<byte[], byte[]>> connect(
             Place place, String password) {
+        return ConnectFailures.withCause(() -> connectOnce(place, password));
+    }
+
+    private CompletableFuture<StatefulRedisConnection<byte[], byte[]>> connectOnce(
+            Place place, String password) {
         try {
             var uri =
                     RedisURI.builder()
