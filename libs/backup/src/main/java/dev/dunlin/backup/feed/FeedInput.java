@@ -310,7 +310,7 @@ final class FeedInput implements Closeable {
             first.add(new Write.OnSlots(0, SlotSet.ALL, ValueCommands.words("FUNCTION", "FLUSH")));
         }
         state = new Loading(log, copy, stale, rules.timeMs(stale));
-        rules.beginCopy(id, stale);
+        log.records().beginLoad(stale);
         add(first);
         copy.read(stale, follower::wake);
         return true;

@@ -29,6 +29,7 @@ final class FeedRecords {
     private final FeedRules rules;
     private final Sink sink;
     private final Notices notices;
+    private final long connectedMs;
     private int database;
 
     /// The slots that the shard has no complete copy of, if it is a standby. Those of other shards are among them.
@@ -40,6 +41,7 @@ final class FeedRecords {
         this.rules = rules;
         this.sink = sink;
         this.notices = notices;
+        connectedMs = primary.timeMs();
         database = requireNonNull(rules.position(id)).database();
         incomplete =
                 isStandby(primary.state())
@@ -75,6 +77,12 @@ final class FeedRecords {
         if (!isStandby(state)) {
             onIncomplete(SlotSet.EMPTY);
         }
+    }
+
+    /// These slots are about to get the keys of a snapshot at the feed's position.
+    void beginLoad(SlotSet slots) {
+        rules.onSnapshot(id, plausible(connectedMs));
+        rules.beginCopy(id, slots);
     }
 
     /// These slots now have what the shard has at the feed's position.

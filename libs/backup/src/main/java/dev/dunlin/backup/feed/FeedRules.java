@@ -350,6 +350,12 @@ public final class FeedRules {
         return kept;
     }
 
+    /// A snapshot at the feed's position was taken at this Unix time or later. The log up to there may have no mark of a time.
+    void onSnapshot(String id, long earliestMs) {
+        Feed feed = feed(id);
+        feed.timeMs = Math.max(feed.timeMs, earliestMs);
+    }
+
     /// The keys of these slots are about to be replaced by those of a snapshot at the feed's position.
     public void beginCopy(String id, SlotSet slots) {
         long sinceMs = timeMs(slots);
