@@ -62,6 +62,6 @@ class CopyTimeTest {
         copyFrom("b", 5000);
 
         assertThat(gaps).endsWith("1000 to 5000");
-        assertThat(rules.position("b").timeMs()).isEqualTo(5000);
+        assertThat(rules.timeMs(SlotSet.ALL)).isEqualTo(5000);
     }
 }
