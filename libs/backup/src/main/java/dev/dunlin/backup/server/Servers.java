@@ -23,7 +23,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -49,47 +48,34 @@ public final class Servers implements Closeable {
     private static final Duration SILENCE_MAX = Duration.ofMinutes(2);
     private static final Duration SILENCE_MIN = Duration.ofSeconds(10);
 
-    private final List<HostPort> seeds = new ArrayList<>();
-    private volatile List<HostPort> knownNodes = List.of();
+    private final Discovery discovery;
     private volatile boolean second;
     private volatile CertificateNames names = CertificateNames.ANY;
     private final Duration silenceMax;
     private final String user;
     private final Credentials credentials;
     private final AtomicBoolean reached;
-    private final @Nullable ExpectedCluster expected;
     private final Duration retryTimeout;
     private final Map<HostPort, Link> links = new HashMap<>();
 
     /// @param seeds `HOST:PORT` of at least one node; the first that answers counts
     /// @param retryTimeout how long to wait for nodes that are down and for slot migrations
     public Servers(List<String> seeds, NodeLogin login, Duration retryTimeout) throws IOException {
-        for (String text : seeds) {
-            HostPort seed = HostPort.parse(text);
-            if (seed == null) {
-                throw new BackupException(
-                        BackupException.Kind.USAGE,
-                        "the address of a server must be HOST:PORT",
-                        "write it like 127.0.0.1:6379");
-            }
-            this.seeds.add(seed);
-        }
+        this.discovery = new Discovery(seeds, login.clusterId());
         this.user = login.user();
         this.credentials = new Credentials(login);
         this.reached = new AtomicBoolean();
-        this.expected = login.clusterId().isEmpty() ? null : new ExpectedCluster(login.clusterId());
         this.retryTimeout = retryTimeout;
         this.silenceMax = SILENCE_MAX;
     }
 
     private Servers(Servers other, Duration silenceMax) {
-        this.seeds.addAll(other.seeds);
+        this.discovery = new Discovery(other.discovery);
         this.second = other.second;
         this.names = other.names;
         this.user = other.user;
         this.credentials = other.credentials;
         this.reached = other.reached;
-        this.expected = other.expected;
         this.retryTimeout = other.retryTimeout;
         this.silenceMax = silenceMax;
     }
@@ -131,7 +117,7 @@ public final class Servers implements Closeable {
 
     /// {@return the first address that the user has given}
     public String name() {
-        return seeds.getFirst().toString();
+        return discovery.given().getFirst().toString();
     }
 
     /// {@return the address of the first seed that answers}
@@ -140,24 +126,28 @@ public final class Servers implements Closeable {
     }
 
     public List<HostPort> seeds() {
-        return Stream.concat(knownNodes.stream(), seeds.stream()).distinct().toList();
+        return discovery.seeds();
+    }
+
+    public Discovery discovery() {
+        return discovery;
     }
 
     /// Sets nodes that are asked before the seeds, which may be gone by now.
     public void knownNodes(List<HostPort> nodes) {
-        knownNodes = nodes;
+        discovery.knownNodes(nodes);
     }
 
     /// Makes the present members the [#knownNodes]. The owners of slots come first, so that a replica that hangs delays nothing.
     public Servers learnMembers() throws IOException {
         HostPort seed = seed();
         if (ask(seed, Link::info).number("cluster_enabled") != 0) {
-            knownNodes =
+            knownNodes(
                     members(
                             seed,
                             ask(seed, Servers::nodes).stream()
                                     .sorted(Comparator.comparing(node -> node.slots().isEmpty()))
-                                    .toList());
+                                    .toList()));
         }
         return this;
     }
@@ -169,17 +159,17 @@ public final class Servers implements Closeable {
 
     /// {@return whether the login is that of a context, which no other cluster may get}
     public boolean isForOneCluster() {
-        return expected != null;
+        return !expectedId().isEmpty();
     }
 
     /// {@return the id of the only cluster that new connections may lead to; empty for any}
     public String expectedId() {
-        return expected == null ? "" : expected.id();
+        return discovery.expectedId();
     }
 
     /// Replaces that id, also for the [#impatient] copies. It needs [#isForOneCluster]. Open connections stay open.
     public void expect(String clusterId) {
-        Objects.requireNonNull(expected).replace(clusterId);
+        discovery.expect(clusterId);
     }
 
     public Credentials credentials() {
@@ -199,9 +189,7 @@ public final class Servers implements Closeable {
     public Link connect(HostPort address) throws IOException {
         Link link = loggedIn(address);
         try {
-            if (expected != null) {
-                expected.check(address, link, seeds(), this::loggedIn);
-            }
+            discovery.check(address, link, this::loggedIn);
             return link;
         } catch (IOException e) {
             link.close();
@@ -223,7 +211,7 @@ public final class Servers implements Closeable {
 
     /// A node ends a TLS handshake after 10 s, and the first one of a JVM with little CPU can take longer.
     private Link open(HostPort address) throws IOException {
-        var untried = new ArrayDeque<>(names.of(address, seeds));
+        var untried = new ArrayDeque<>(names.of(address, discovery.given()));
         for (int tries = 1; ; ) {
             SSLContext tls = credentials.tls();
             var link = new Link(address, tls, untried.getFirst(), silenceMax);
@@ -431,32 +419,12 @@ public final class Servers implements Closeable {
     void requireSame(List<Shard> before, List<Shard> now) throws BackupException {
         if (!now.equals(before)) {
             throw unsettled(
-                    "slots have moved or a primary was replaced in the cluster of "
-                            + seeds.getFirst());
+                    "slots have moved or a primary was replaced in the cluster of " + name());
         }
     }
 
     private HostPort seed() throws IOException {
-        if (expected != null) {
-            return expected.seed(this, this::loggedIn);
-        }
-        List<HostPort> all = seeds();
-        for (HostPort seed : all.subList(0, all.size() - 1)) {
-            try {
-                // A node that was declared lost no longer describes its cluster.
-                if (!ask(seed, link -> link.attempt("CLUSTER", "INFO"))
-                        .toString()
-                        .contains("cluster_declared_lost:1")) {
-                    return seed;
-                }
-            } catch (IOException _) {
-                // If none answers, the caller gets the error of the last. One that hangs must not
-                // delay each further call.
-                knownNodes =
-                        knownNodes.stream().sorted(Comparator.comparing(seed::equals)).toList();
-            }
-        }
-        return all.getLast();
+        return discovery.seed(this, this::loggedIn);
     }
 
     private static Shard shard(HostPort address, ServerInfo info, SlotSet slots)
