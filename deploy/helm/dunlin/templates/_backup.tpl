@@ -289,6 +289,8 @@ metadata:
 spec:
   # A second attempt would find the keys of the first; a person decides whether they may go.
   backoffLimit: 0
+  # Without this, a deleted pod counts as failed at once, even if `import --follow` then finishes with status 0.
+  podReplacementPolicy: Failed
   template:
     {{- include "dunlin.dataPod" . | nindent 4 }}
 {{- if .root.Values.pdb.enabled }}

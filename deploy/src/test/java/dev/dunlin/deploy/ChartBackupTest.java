@@ -62,6 +62,18 @@ class ChartBackupTest {
     }
 
     @Test
+    void givenAnImportThatFollows_whenRendered_thenTheJobWaitsForTheStatusOfADeletedPod() {
+        Job job =
+                job(
+                        Chart.helm("default.yaml")
+                                .set("import.args[0]", "--from=old:6379")
+                                .set("import.args[1]", "--follow"));
+
+        assertThat(job.getSpec().getPodReplacementPolicy()).isEqualTo("Failed");
+        assertThat(job.getSpec().getBackoffLimit()).isZero();
+    }
+
+    @Test
     void givenNoPlace_whenRendered_thenTheValueIsNamed() {
         var helm = Chart.helm("default.yaml").set("backup.schedule", "@daily");
 
