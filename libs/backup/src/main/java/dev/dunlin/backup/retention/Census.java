@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.retention;
+
+import dev.dunlin.base.cluster.SlotSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// How much data a backup has. Releases up to 1.2.0 did not count by database or by shard, and their lists are empty.
+///
+/// @param bytes the size of its files; [#UNKNOWN_BYTES] for a backup that is only planned
+/// @param databases the number of keys of each database that has any
+public record Census(long keys, long bytes, Map<Integer, Long> databases, List<Part> shards) {
+    public static final long UNKNOWN_BYTES = -1;
+    public static final Census NONE = new Census(0, 0, Map.of(), List.of());
+
+    /// A small part of a large cluster, such as a database with a few jobs, may halve every day.
+    private static final long LOST_KEYS_MIN = 100;
+
+    private static final long LOST_BYTES_MIN = 1 << 20;
+
+    /// The keys of one shard.
+    public record Part(SlotSet slots, long keys) {}
+
+    public Census {
+        databases = Collections.unmodifiableMap(new TreeMap<>(databases));
+        shards = List.copyOf(shards);
+    }
+
+    /// {@return what is gone, if `later` lacks more than half of the keys or bytes, or of the keys of one database or shard}
+    Optional<String> dropTo(Census later) {
+        if (halved(keys, later.keys, 1)) {
+            return Optional.of(drop(keys, later.keys, "keys"));
+        }
+        if (later.bytes != UNKNOWN_BYTES && halved(bytes, later.bytes, LOST_BYTES_MIN)) {
+            return Optional.of(drop(bytes, later.bytes, "bytes"));
+        }
+        if (later.shards.isEmpty()) {
+            return Optional.empty();
+        }
+        for (var database : databases.entrySet()) {
+            long left = later.databases.getOrDefault(database.getKey(), 0L);
+            if (halved(database.getValue(), left, LOST_KEYS_MIN)) {
+                return Optional.of(
+                        drop(database.getValue(), left, "keys in database " + database.getKey()));
+            }
+        }
+        for (Part shard : shards) {
+            long left = later.keysAtMostIn(shard.slots);
+            if (halved(shard.keys, left, LOST_KEYS_MIN)) {
+                return Optional.of(drop(shard.keys, left, "keys in the slots " + shard.slots));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// Counts every shard that has one of the slots, so that keys that have migrated are not missed.
+    private long keysAtMostIn(SlotSet slots) {
+        return shards.stream()
+                .filter(shard -> shard.slots.intersects(slots))
+                .mapToLong(Part::keys)
+                .sum();
+    }
+
+    private static boolean halved(long before, long after, long lostMin) {
+        return before - after > after && before - after >= lostMin;
+    }
+
+    private static String drop(long before, long after, String what) {
+        return "a drop from " + before + " to " + after + " " + what;
+    }
+}

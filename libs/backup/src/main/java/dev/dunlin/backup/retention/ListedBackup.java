@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.retention;
+
+import java.util.Optional;
+
+/// What retention knows of one backup.
+///
+/// @param timeMs the Unix time in its name
+/// @param clusterId empty if it does not say; it then counts as a backup of any cluster
+/// @param ledger what the run that made it has recorded, if that run applied retention
+public record ListedBackup(
+        String name,
+        long timeMs,
+        State state,
+        String clusterId,
+        Census census,
+        Optional<HoldLedger> ledger) {
+    public enum State {
+        /// It has all slots and all its files.
+        WHOLE,
+        /// It lacks slots.
+        PARTIAL,
+        /// It was written to its end, but a file is missing or its manifest cannot be read.
+        UNREADABLE,
+        INCOMPLETE
+    }
+
+    public ListedBackup withLedger(HoldLedger recorded) {
+        return new ListedBackup(name, timeMs, state, clusterId, census, Optional.of(recorded));
+    }
+
+    /// {@return whether it can take the place of an older backup}
+    boolean counts() {
+        return state == State.WHOLE && census.keys() > 0;
+    }
+
+    boolean mayBeOf(String cluster) {
+        return clusterId.isEmpty() || clusterId.equals(cluster);
+    }
+}
