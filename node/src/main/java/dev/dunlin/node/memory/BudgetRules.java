@@ -8,22 +8,41 @@ package dev.dunlin.node.memory;
 ///                                 |<------------------------- usable ---------------------------->|
 /// ```
 ///
-/// The reserve is for sockets, files, replication and operators, and for what is allocated between two checks.
+/// The reserve is for sockets, files, replication and operators, and for what is allocated between two checks. The chart repeats
+/// [#fittingBytes], and `MemorySumTest` compares the two.
 ///
 /// @param heapBytesMax the limit of the Java heap
 public record BudgetRules(long limitBytes, long heapBytesMax) {
-    private static final long JVM_BYTES = 128L << 20;
+    private static final long MIB = 1 << 20;
+
+    /// Compiled code, compilers, classes and stacks take some 55 MiB, and the JVM's files must stay in the page cache.
+    private static final long JVM_BYTES_MIN = 88 * MIB;
+
+    private static final long JVM_BYTES_MAX = 128 * MIB;
+    private static final long HEAP_BYTES_MIN = 128 * MIB;
     private static final int HEAP_PART = 8;
     private static final int RESERVE_PART = 32;
-    private static final long CLIENT_BYTES_MIN = 32L << 20;
-    private static final long SHARE_BYTES_MIN = 64L << 20;
+    private static final int FRAGMENTATION_PART = 8;
+    private static final long FRAGMENTATION_BYTES_MIN = 16 * MIB;
 
     /// A value exists three times while it is written: as the request, as data and in the log.
     private static final int REQUEST_COPIES = 3;
 
-    /// {@return what data and buffers may take together} The heap counts with an eighth of the limit until it is larger.
+    /// {@return the largest `maxmemory` that fits, for all nodes together} Such data leaves room for the whole heap, and for
+    /// [#clientBytesMin]. Its fragmentation may use the part of the heap that is lent.
+    public long fittingBytes() {
+        long besideWholeHeap = usableBytes(heapBytesMax) - clientBytesMin();
+        long residentBytes = usableBytes(0) - clientBytesMin();
+        long fragmentationBytes =
+                Math.max(FRAGMENTATION_BYTES_MIN, residentBytes / (FRAGMENTATION_PART + 1));
+        return Math.max(0, Math.min(besideWholeHeap, residentBytes - fragmentationBytes))
+                / MIB
+                * MIB;
+    }
+
+    /// {@return what data and buffers may take together}
     long usableBytes(long committedHeapBytes) {
-        return limitBytes - JVM_BYTES - heapBytes(committedHeapBytes) - reserveBytes();
+        return limitBytes - jvmBytes() - heapBytes(committedHeapBytes) - reserveBytes();
     }
 
     long reserveBytes() {
@@ -32,24 +51,38 @@ public record BudgetRules(long limitBytes, long heapBytesMax) {
 
     /// {@return what clients may take even when nothing is free} A node without room for any request could not be helped.
     long clientBytesMin() {
-        return Math.max(CLIENT_BYTES_MIN, reserveBytes());
+        return Math.max(sixteenthWithin(16 * MIB, 32 * MIB), reserveBytes());
     }
 
     /// {@return the number from which the fixed limits follow, such as those of one script or of the log in memory}
     long shareBytes(long maxMemoryBytes) {
-        return Math.max(SHARE_BYTES_MIN, spareBytes(maxMemoryBytes) / 2);
+        return Math.max(shareBytesMin(), spareBytes(maxMemoryBytes) / 2);
     }
 
     /// {@return the largest request} It fits on a full node too, so a peer can rely on it for a whole copy.
     long requestBytes(long maxMemoryBytes) {
-        return Math.max(SHARE_BYTES_MIN / 4, spareBytes(maxMemoryBytes) / REQUEST_COPIES);
+        return Math.max(shareBytesMin() / 4, spareBytes(maxMemoryBytes) / REQUEST_COPIES);
     }
 
     private long spareBytes(long maxMemoryBytes) {
-        return limitBytes - JVM_BYTES - heapBytes(0) - Math.min(maxMemoryBytes, limitBytes);
+        return usableBytes(0) + reserveBytes() - Math.min(maxMemoryBytes, limitBytes);
     }
 
+    private long shareBytesMin() {
+        return sixteenthWithin(16 * MIB, 64 * MIB);
+    }
+
+    private long jvmBytes() {
+        return sixteenthWithin(JVM_BYTES_MIN, JVM_BYTES_MAX);
+    }
+
+    /// A small heap always counts whole. Of a larger one, what exceeds an eighth of the limit is lent until the heap needs it.
     private long heapBytes(long committedBytes) {
-        return Math.min(heapBytesMax, Math.max(committedBytes, limitBytes / HEAP_PART));
+        long keptBytes = Math.max(HEAP_BYTES_MIN, limitBytes / HEAP_PART);
+        return Math.min(heapBytesMax, Math.max(committedBytes, keptBytes));
+    }
+
+    private long sixteenthWithin(long bytesMin, long bytesMax) {
+        return Math.clamp(limitBytes / 16, bytesMin, bytesMax);
     }
 }

@@ -91,6 +91,11 @@ public final class MemoryAccount implements AutoCloseable {
         return budget.rules().limitBytes();
     }
 
+    /// {@return the largest `maxmemory` that fits the limit, if so many nodes share it equally; 0 if the limit is unknown}
+    public long fittingBytes(int nodes) {
+        return budget.rules().fittingBytes() / nodes;
+    }
+
     /// {@return whether the process has a known limit, and nothing is free within it}
     public boolean isExhausted() {
         return isKnown && freeBytes(clientBytes) < 0;

@@ -23,6 +23,7 @@ public record MemoryFacts(
         long allocatorResident,
         long system,
         long limit,
+        long fitting,
         long max,
         String policy,
         long log,

@@ -580,6 +580,7 @@ final class NodeParts {
                 runner,
                 log,
                 clientMemory,
+                memory,
                 policy::mayEvict,
                 slotMigrator::dropCopies,
                 replication::endOfTurn);

@@ -13,6 +13,7 @@ import dev.dunlin.node.eviction.EvictionTime;
 import dev.dunlin.node.eviction.ResidentRules;
 import dev.dunlin.node.eviction.Victims;
 import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.memory.MemoryAccount;
 import dev.dunlin.node.observe.LatencyMonitor;
 import dev.dunlin.node.replication.ReplicationLog;
 import dev.dunlin.store.keyspace.AccessStamp;
@@ -109,6 +110,7 @@ public final class MemoryLimit {
             CommandRunner runner,
             ReplicationLog log,
             ClientMemory clients,
+            MemoryAccount memory,
             BooleanSupplier mayEvict,
             BooleanSupplier dropCopies,
             Runnable endOfTurn) {
@@ -125,6 +127,7 @@ public final class MemoryLimit {
         this.endOfTurn = endOfTurn;
         this.dataBytesMax = keyspace.regionBytes() - keyspace.regionBytes() / RESERVED_PART;
         this.victims = new Victims(keyspace, new SplittableRandom());
+        stats.maxMemoryFittingBytes = memory.fittingBytes(settings.nodesInProcess());
         settings.onChange(this::settingsChanged, SETTINGS);
         configure();
     }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The numbers are those of the chart's default pod, in MiB.
 class MemoryAccountTest {
@@ -117,6 +119,21 @@ class MemoryAccountTest {
         assertThat(fixed.clientRoomBytes(0)).isEqualTo(108 * MIB);
         assertThat(fixed.clientExcessBytesMax()).isZero();
         assertThat(fixed.isExhausted()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "256, 64, 64",
+        "512, 128, 220",
+        "1024, 256, 616",
+        "2048, 512, 1280",
+        "2048, 256, 1365",
+        "256, 256, 0"
+    })
+    void givenALimitAndAHeap_whenTheSumIsMade_thenMaxmemoryLeavesRoomForTheWholeHeap(
+            long limitMib, long heapMib, long fittingMib) {
+        assertThat(new BudgetRules(limitMib * MIB, heapMib * MIB).fittingBytes())
+                .isEqualTo(fittingMib * MIB);
     }
 
     @Test

@@ -51,6 +51,7 @@ public final class MemorySection {
                 keyspace.allocator().residentBytes(),
                 ProcessStats.systemBytes(),
                 services.stats().memoryLimitBytes,
+                services.stats().maxMemoryFittingBytes,
                 settings.get(Directives.MAX_MEMORY),
                 settings.get(Directives.MAX_MEMORY_POLICY),
                 log,
@@ -92,6 +93,7 @@ public final class MemorySection {
                 .field("allocator_resident", memory.allocatorResident())
                 .bytes("total_system_memory", memory.system())
                 .field("process_memory_limit", memory.limit())
+                .field("maxmemory_fitting", memory.fitting())
                 .field("used_memory_lua", 0)
                 .field("used_memory_vm_eval", 0)
                 .field("used_memory_lua_human", InfoText.human(0))

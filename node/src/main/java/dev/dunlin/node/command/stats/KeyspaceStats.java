@@ -30,6 +30,9 @@ public final class KeyspaceStats {
     /// The memory limit of the process; 0 if it is unknown.
     public long memoryLimitBytes;
 
+    /// The largest `maxmemory` that fits that limit.
+    public long maxMemoryFittingBytes;
+
     /// Whether the memory of clients is borrowed, and so does not count towards `maxmemory`.
     public boolean clientsBorrow;
 

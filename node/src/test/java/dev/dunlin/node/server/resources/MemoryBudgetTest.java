@@ -49,7 +49,7 @@ class MemoryBudgetTest {
                                 "-Xmx64m",
                                 "-XX:MaxDirectMemorySize=32m",
                                 "-Ddunlin.defaultDirectMemory",
-                                "-Ddunlin.memoryLimit=370m"),
+                                "-Ddunlin.memoryLimit=345m"),
                         dir,
                         "--enable-debug-command yes",
                         "--rdbcompression no",
