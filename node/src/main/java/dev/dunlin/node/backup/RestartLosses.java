@@ -3,11 +3,12 @@ package dev.dunlin.node.backup;
 
 import dev.dunlin.base.cluster.KnownCopy;
 import dev.dunlin.base.cluster.RestartLoss;
+import dev.dunlin.base.cluster.RestartLossRules;
+import dev.dunlin.base.cluster.RestartLossRules.Role;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.ShardRecord;
-import dev.dunlin.node.backup.RestartLossRules.Role;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.config.TextFiles;

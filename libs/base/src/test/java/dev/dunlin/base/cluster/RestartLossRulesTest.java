@@ -1,12 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.node.backup;
+package dev.dunlin.base.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.base.cluster.KnownCopy;
-import dev.dunlin.base.cluster.RestartLoss;
-import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.node.backup.RestartLossRules.Role;
+import dev.dunlin.base.cluster.RestartLossRules.Role;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.node.backup;
+package dev.dunlin.base.cluster;
 
-import dev.dunlin.base.cluster.Fields;
-import dev.dunlin.base.cluster.KnownCopy;
-import dev.dunlin.base.cluster.RestartLoss;
-import dev.dunlin.base.cluster.SlotSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -14,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// While it serves, it keeps a [Served] apart from its data. At a start, it compares that with the files. The loss is only suspected
 /// until the node serves, because a replica may have the writes.
-final class RestartLossRules {
+public final class RestartLossRules {
     /// While clients write, [Served] is at most this old.
     static final long RECORD_MS = 60_000;
 
@@ -30,7 +26,7 @@ final class RestartLossRules {
     private static final String SUSPECTED = "suspected ";
     private static final String LOST = "lost ";
 
-    enum Role {
+    public enum Role {
         /// It serves, and no other node vouches for its data.
         SERVING,
         /// A primary that does not serve now.
@@ -42,11 +38,11 @@ final class RestartLossRules {
     }
 
     /// @param changes a number that changes with each write
-    record Tick(Role role, SlotSet slots, long keys, long changes, long unixMs) {}
+    public record Tick(Role role, SlotSet slots, long keys, long changes, long unixMs) {}
 
     /// @param filesMs the Unix time up to which they have the writes; 0 if there are none
     /// @param saves whether the node has save points
-    record Loaded(long filesMs, long keys, boolean appendOnly, boolean saves, long unixMs) {}
+    public record Loaded(long filesMs, long keys, boolean appendOnly, boolean saves, long unixMs) {}
 
     /// @param writeMs the node has made a write at this Unix time or later; 0 if none is known
     private record Served(long keys, long countedMs, long writeMs) {}
@@ -65,7 +61,7 @@ final class RestartLossRules {
 
     /// @param lines those of [#lines]; others are ignored
     /// @throws IllegalArgumentException if one is damaged
-    RestartLossRules(List<String> lines) {
+    public RestartLossRules(List<String> lines) {
         for (String line : lines) {
             String rest = line.substring(line.indexOf(' ') + 1);
             if (line.startsWith(SERVED)) {
@@ -89,7 +85,7 @@ final class RestartLossRules {
     }
 
     /// {@return what must survive a restart}
-    List<String> lines() {
+    public List<String> lines() {
         List<String> lines = new ArrayList<>();
         if (served != null) {
             lines.add(
@@ -106,12 +102,12 @@ final class RestartLossRules {
         return lines;
     }
 
-    List<RestartLoss> losses() {
+    public List<RestartLoss> losses() {
         return List.copyOf(losses);
     }
 
     /// A suspicion of an earlier start stays, because that start has written new files.
-    void loaded(Loaded loaded, List<KnownCopy> copies) {
+    public void loaded(Loaded loaded, List<KnownCopy> copies) {
         Served before = served;
         if (suspected == null && before != null && lacksWrites(loaded, before)) {
             suspected =
@@ -140,7 +136,7 @@ final class RestartLossRules {
     }
 
     /// {@return whether [#lines] has changed}
-    boolean tick(Tick tick) {
+    public boolean tick(Tick tick) {
         Tick previous = last;
         last = tick.role == Role.SERVING ? tick : null;
         return switch (tick.role) {
@@ -188,22 +184,22 @@ final class RestartLossRules {
     }
 
     /// Files that are older than this backup must be noticed, or it is replaced by one of them.
-    void backupMade() {
+    public void backupMade() {
         recordDue = true;
     }
 
     /// See [RestartLoss#afterLoad].
-    void restored(SlotSet slots, long copyMs, long keptKeys) {
+    public void restored(SlotSet slots, long copyMs, long keptKeys) {
         losses.replaceAll(loss -> loss.afterLoad(slots, copyMs, keptKeys));
         losses.removeIf(loss -> loss.slots().isEmpty());
     }
 
-    void accept() {
+    public void accept() {
         losses.clear();
     }
 
     /// {@return whether [#lines] has changed}
-    boolean forget() {
+    public boolean forget() {
         boolean hadLosses = !losses.isEmpty();
         losses.clear();
         return stopRecording() || hadLosses;
