@@ -96,17 +96,18 @@ class ArchitectureTest {
 
     /// The packages whose rules may assign the fields of a peer's state.
     private static final Map<String, String> WRITERS =
-            Map.of(
-                    "PeerLinks", "links|membership",
-                    "PeerGossip", "links|membership",
-                    "PeerPings", "liveness",
-                    "PeerFailure", "liveness",
-                    "PeerLease", "liveness",
-                    "PeerGrant", "liveness",
-                    "PeerDetails", "membership",
-                    "PeerLookup", "membership",
-                    "PeerRecord", "lossless",
-                    "PeerVote", "failover");
+            Map.ofEntries(
+                    Map.entry("PeerLinks", "links|membership"),
+                    Map.entry("PeerGossip", "links|membership"),
+                    Map.entry("PeerPings", "liveness"),
+                    Map.entry("PeerFailure", "liveness"),
+                    Map.entry("PeerLease", "liveness"),
+                    Map.entry("PeerGrant", "liveness"),
+                    Map.entry("PeerDetails", "membership"),
+                    Map.entry("PeerLookup", "membership"),
+                    Map.entry("PeerRecord", "lossless"),
+                    Map.entry("PeerRestart", "failover"),
+                    Map.entry("PeerVote", "failover"));
 
     private static boolean isForeign(JavaFieldAccess write) {
         JavaClass state = write.getTargetOwner();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.model;
 
+import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.ShardId;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// @param size null unless it has served as a primary since this node started
 /// @param lacksJson whether its last message came from a release of Dunlin without JSON
 /// @param lostAddress where it was before it became `noaddr`; null if it has an address, or lost it before this node started
+/// @param comparedPosition its data when it was our replica, and this node compared the two after a restart; null if it has not
 public record NodeView(
         NodeId id,
         NodeAddress address,
@@ -51,7 +53,8 @@ public record NodeView(
         boolean replicates,
         @Nullable AnnouncedSize size,
         boolean lacksJson,
-        @Nullable NodeAddress lostAddress) {
+        @Nullable NodeAddress lostAddress,
+        @Nullable DataPosition comparedPosition) {
     /// {@return whether `CLUSTER NODES` calls the node connected}
     public boolean connected() {
         return flags.isMyself() || outboundSinceMs != 0;
@@ -89,6 +92,7 @@ public record NodeView(
                 replicates,
                 size,
                 lacksJson,
-                lostAddress);
+                lostAddress,
+                comparedPosition);
     }
 }

@@ -32,7 +32,8 @@ class RestartLossAdviceTest {
     }
 
     private static RestartLoss loss(boolean expected, KnownCopy... copies) {
-        return new RestartLoss(100_000, SlotSet.ALL, 0, 5, 95_000, 0, expected, List.of(copies), 0);
+        return new RestartLoss(
+                100_000, SlotSet.ALL, 0, 5, 95_000, 0, expected, List.of(copies), 0, false);
     }
 
     private ClusterSnapshot snapshot(RestartLoss loss) {

@@ -2,12 +2,14 @@
 package dev.dunlin.node.backup;
 
 import dev.dunlin.base.cluster.KnownCopy;
+import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.RestartLoss;
 import dev.dunlin.base.cluster.RestartLossRules;
 import dev.dunlin.base.cluster.RestartLossRules.Role;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
@@ -19,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,10 +64,13 @@ public final class RestartLosses {
     /// The node has started.
     ///
     /// @param filesMs the Unix time up to which its files have the writes; 0 without data
-    public void loaded(long filesMs, long keys, List<KnownCopy> copies) {
+    /// @param position where they end; null if they do not say
+    public void loaded(
+            long filesMs, @Nullable LogPosition position, long keys, List<KnownCopy> copies) {
         rules.loaded(
                 new RestartLossRules.Loaded(
                         filesMs,
+                        position,
                         keys,
                         settings.get(Directives.APPEND_ONLY),
                         !settings.get(Directives.SAVE).isEmpty(),
@@ -73,19 +79,34 @@ public final class RestartLosses {
         store();
     }
 
+    /// The node has started without data, because its files are damaged.
+    public void notLoaded(List<KnownCopy> copies) {
+        rules.notLoaded(wallClockMs.getAsLong(), copies);
+    }
+
     /// @param current see [DataTime#isCurrent]
     /// @param changes a number that changes with each write that the files must have
+    /// @param position the end of the last write; null while no offsets are counted
     public void observe(
             ClusterView view,
             boolean current,
             Pairing pairing,
             long keys,
             long changes,
+            @Nullable LogPosition position,
             long unixMs) {
         Role role = role(view, current, pairing);
+        NodeView primary = view.myPrimary();
         List<RestartLoss> before = rules.losses();
         if (rules.tick(
-                new RestartLossRules.Tick(role, view.myShardSlots(), keys, changes, unixMs))) {
+                new RestartLossRules.Tick(
+                        role,
+                        view.myShardSlots(),
+                        keys,
+                        changes,
+                        position,
+                        primary == null ? null : primary.comparedPosition(),
+                        unixMs))) {
             store();
             rules.losses().stream()
                     .filter(loss -> !before.contains(loss))
@@ -101,10 +122,11 @@ public final class RestartLosses {
         if (pairing.role() == Pairing.Role.STANDBY) {
             return Role.STANDBY;
         }
-        if (!view.isPrimary()
-                || view.myShardSlots().isEmpty()
-                || (record != null && record.lossless())) {
+        if (view.myShardSlots().isEmpty() || (record != null && record.lossless())) {
             return Role.OTHER;
+        }
+        if (!view.isPrimary()) {
+            return Role.REPLICA;
         }
         return current ? Role.SERVING : Role.WAITING;
     }

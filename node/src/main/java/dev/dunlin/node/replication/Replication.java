@@ -11,6 +11,7 @@ import io.netty.channel.EventLoop;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -110,6 +111,13 @@ public final class Replication implements AutoCloseable {
     /// {@return the position of the data, and then where each earlier history has ended; empty if it matches no offset}
     public List<LogPosition> histories() {
         return historyId().stamp().equals(HistoryStamp.NONE) ? List.of() : state.histories();
+    }
+
+    /// {@return where the last write ends; null without a backlog, because writes are not counted then}
+    public @Nullable LogPosition lastWrite() {
+        return log().backlogActive() && !historyId().equals(ReplicationId.DIVERGED)
+                ? new LogPosition(historyId().hex(), log().effectsOffset())
+                : null;
     }
 
     /// The node has left its shard and drops its keys, so it no longer has the writes of the earlier histories.

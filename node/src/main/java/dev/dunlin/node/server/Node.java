@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static java.util.Objects.requireNonNull;
 
 import dev.dunlin.base.UserData;
+import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.clusterbus.store.NodesConfException;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.NodeServices;
@@ -134,7 +135,7 @@ public final class Node implements AutoCloseable {
                 parts.startUp.load(this::loaded);
             });
         } else {
-            parts.loop.submit(() -> compareWithLastRun(0));
+            parts.loop.submit(() -> compareWithLastRun(0, Optional.empty()));
             join(Optional.empty());
         }
     }
@@ -164,7 +165,7 @@ public final class Node implements AutoCloseable {
                 parts.dataTime.loaded(time, cut.map(SnapshotCut::offset).orElse(0L));
                 // Truncated files have a new modification time, and no time of their own.
                 boolean blank = time.equals(StoredTime.UNKNOWN) && parts.keyspace.isEmpty();
-                compareWithLastRun(blank ? 0 : parts.dataTime.age().timeMs());
+                compareWithLastRun(blank ? 0 : parts.dataTime.age().timeMs(), cut);
                 joinInBackground(cut);
             }
             case StartUp.Result.Damaged(String reason) when parts.clustered -> {
@@ -172,6 +173,7 @@ public final class Node implements AutoCloseable {
                         "the files are damaged, so this node starts without data and needs a full sync from its shard reason=\"{}\"",
                         UserData.withoutKey(reason));
                 parts.dataTime.notLoaded();
+                parts.restartLosses.notLoaded(parts.knownCopies.backupsAndArchives());
                 joinInBackground(Optional.empty());
             }
             case StartUp.Result.Damaged(String reason) -> refuse(reason);
@@ -179,9 +181,12 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    private void compareWithLastRun(long filesMs) {
+    private void compareWithLastRun(long filesMs, Optional<SnapshotCut> cut) {
         parts.restartLosses.loaded(
-                filesMs, parts.keyspace.size(), parts.knownCopies.backupsAndArchives());
+                filesMs,
+                cut.map(end -> new LogPosition(end.id().hex(), end.offset())).orElse(null),
+                parts.keyspace.size(),
+                parts.knownCopies.backupsAndArchives());
     }
 
     private void joinInBackground(Optional<SnapshotCut> cut) {

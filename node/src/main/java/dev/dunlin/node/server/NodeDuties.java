@@ -103,6 +103,7 @@ final class NodeDuties {
                     parts.appendOnly.isOn()
                             ? parts.replication.log().effectsOffset()
                             : parts.context.dirty(),
+                    parts.replication.lastWrite(),
                     parts.loop.unixMs());
         }
     }

@@ -65,6 +65,7 @@ class FailoverRequestTest {
                         false,
                         null,
                         false,
+                        null,
                         null);
         var answer = new CompletableFuture<String>();
         FailoverRequest.send(

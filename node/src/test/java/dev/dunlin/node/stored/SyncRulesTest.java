@@ -54,6 +54,7 @@ class SyncRulesTest {
                 false,
                 null,
                 false,
+                null,
                 null);
     }
 

@@ -48,6 +48,7 @@ public final class ClusterViews {
                 false,
                 null,
                 false,
+                null,
                 null);
     }
 

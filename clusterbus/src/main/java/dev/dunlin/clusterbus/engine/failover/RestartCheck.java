@@ -113,6 +113,7 @@ public final class RestartCheck {
         Node awaited = null;
         List<Node> members = peers();
         for (Node member : members) {
+            notePosition(member);
             if (isAhead(member)
                     && !member.has(NodeFlags.PFAIL | NodeFlags.FAIL)
                     && !isGivenUp(member)) {
@@ -133,6 +134,16 @@ public final class RestartCheck {
                 || core.nowMs - core.startedMs >= core.config.writableDelayMs()) {
             // nodes.conf may be older than the first replica, which gets this long to show up.
             resume();
+        }
+    }
+
+    /// The host judges by this whether the node that takes over has all its writes (ADR 72).
+    private void notePosition(Node member) {
+        if (member.primary == core.myself()
+                && hasAnswered(member)
+                && !member.position().equals(member.restart.position)) {
+            member.restart.position = member.position();
+            member.touch();
         }
     }
 

@@ -52,6 +52,7 @@ public final class Node implements Comparable<Node> {
     public final PeerLease lease = new PeerLease();
     public final PeerGrant grant = new PeerGrant();
     public final PeerVote vote = new PeerVote();
+    public final PeerRestart restart = new PeerRestart();
     public final PeerLinks links = new PeerLinks();
     public final PeerLookup lookup = new PeerLookup();
     public final PeerGossip gossip = new PeerGossip();
@@ -294,7 +295,8 @@ public final class Node implements Comparable<Node> {
                             details.replicates(),
                             details.size,
                             header.lacksJson,
-                            has(NodeFlags.NOADDR) ? lookup.lostAddress : null);
+                            has(NodeFlags.NOADDR) ? lookup.lostAddress : null,
+                            restart.position);
         }
         return view;
     }

@@ -10,6 +10,27 @@ public record LogPosition(String history, long offset) {
         return new LogPosition(parts[0], Long.parseLong(parts[1]));
     }
 
+    /// {@return how new data that ends here is, compared with other data of its shard}
+    public DataPosition inShard() {
+        return new DataPosition(stamp().epoch(), offset);
+    }
+
+    /// {@return whether [#inShard] says which of the two is later} A restart begins a history in the same epoch, and may repeat offsets.
+    public boolean isComparableWith(LogPosition other) {
+        HistoryStamp mine = stamp();
+        HistoryStamp theirs = other.stamp();
+        return history.equals(other.history)
+                || (mine.shard() == theirs.shard()
+                        && Math.min(mine.epoch(), theirs.epoch()) >= 0
+                        && mine.epoch() != theirs.epoch());
+    }
+
+    private HistoryStamp stamp() {
+        return history.matches("[0-9a-f]{40}")
+                ? HistoryStamp.ofReplicationId(history)
+                : HistoryStamp.UNKNOWN;
+    }
+
     /// {@return the text that is stored and sent}
     public String encode() {
         return history + "@" + offset;

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// A primary has restarted with files that lack some of its writes, and has served its slots without them (ADR 72).
+/// A primary has restarted with files that lack some of its writes, and its shard has gone on without them (ADR 72).
 ///
 /// @param restartMs the Unix time of that start
 /// @param slots those that are neither restored nor given up
@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 /// @param expected whether its settings lose such writes at every crash
 /// @param copies the backups and archives that the node knew of at that start
 /// @param keptKeys after a load of the missing keys: how many keys kept their values, which may differ from the copy's; else 0
+/// @param failedOver whether a replica has taken over. Its data was newer than the files, but its time is not known
 public record RestartLoss(
         long restartMs,
         SlotSet slots,
@@ -32,7 +33,8 @@ public record RestartLoss(
         long keysLoaded,
         boolean expected,
         List<KnownCopy> copies,
-        long keptKeys) {
+        long keptKeys,
+        boolean failedOver) {
     /// INFO has one field for each loss: this text and a number.
     public static final String FIELD_PREFIX = "restart_loss_";
 
@@ -67,7 +69,10 @@ public record RestartLoss(
                             fields.all("copy", copy -> URLDecoder.decode(copy, UTF_8)).stream()
                                     .flatMap(copy -> KnownCopy.parse(copy).stream())
                                     .toList(),
-                            fields.number("kept")));
+                            fields.number("kept"),
+                            fields.optional("failed-over")
+                                    .filter(Boolean::parseBoolean)
+                                    .isPresent()));
         } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
@@ -83,6 +88,7 @@ public record RestartLoss(
                 .add("keys-loaded", keysLoaded)
                 .add("expected", expected)
                 .add("kept", keptKeys)
+                .add("failed-over", failedOver)
                 .addAll("copy", copies, copy -> URLEncoder.encode(copy.encode(), UTF_8))
                 .encode();
     }
@@ -91,7 +97,15 @@ public record RestartLoss(
         return with(other, copies, keptKeys);
     }
 
+    RestartLoss afterFailover() {
+        return with(slots, copies, keptKeys, true);
+    }
+
     private RestartLoss with(SlotSet left, List<KnownCopy> sources, long kept) {
+        return with(left, sources, kept, failedOver);
+    }
+
+    private RestartLoss with(SlotSet left, List<KnownCopy> sources, long kept, boolean replaced) {
         return new RestartLoss(
                 restartMs,
                 left,
@@ -101,7 +115,8 @@ public record RestartLoss(
                 keysLoaded,
                 expected,
                 sources,
-                kept);
+                kept,
+                replaced);
     }
 
     /// {@return what is left after a load of these slots} It has no slots if nothing is left.
@@ -157,7 +172,9 @@ public record RestartLoss(
                                 + " ("
                                 + keys(keysLoaded)
                                 + ")")
-                + ", and kept the slots "
+                + (failedOver
+                        ? ", and a replica that also lacked its last writes took over the slots "
+                        : ", and kept the slots ")
                 + slots
                 + ". It had "
                 + keys(keysBefore)

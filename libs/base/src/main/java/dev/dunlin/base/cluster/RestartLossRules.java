@@ -4,18 +4,20 @@ package dev.dunlin.base.cluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Notices that a primary serves from files that lack some of its writes (ADR 72). Pure.
+/// Notices that a shard serves without writes that its primary had before a restart (ADR 72). Pure.
 ///
-/// While it serves, it keeps a [Served] apart from its data. At a start, it compares that with the files. The loss is only suspected
-/// until the node serves, because a replica may have the writes.
+/// While a primary serves, it keeps a [Served] apart from its data. At a start, it compares that with its files. The loss is only
+/// suspected until the shard has a leader again, because a replica may have the writes. Replication offsets decide where they can be
+/// compared, and times elsewhere.
 public final class RestartLossRules {
     /// While clients write, [Served] is at most this old.
     static final long RECORD_MS = 60_000;
 
     /// `appendfsync everysec` may lose so much without a fault of the files.
-    static final long SYNC_LAG_MS = 3_000;
+    private static final long SYNC_LAG_MS = 3_000;
 
     /// The time in the files is only so exact.
     private static final long ROUNDING_MS = 200;
@@ -31,32 +33,76 @@ public final class RestartLossRules {
         SERVING,
         /// A primary that does not serve now.
         WAITING,
-        /// A replica, a primary without slots, or a member of a lossless shard.
+        REPLICA,
+        /// A primary without slots, or a member of a lossless shard.
         OTHER,
         /// The follower copies whatever it lacks.
         STANDBY
     }
 
-    /// @param changes a number that changes with each write
-    public record Tick(Role role, SlotSet slots, long keys, long changes, long unixMs) {}
+    /// @param slots those of its shard
+    /// @param changes a number that changes with each write of a primary
+    /// @param position the end of the last write; null while no offsets are counted
+    /// @param successor what its primary had when it was a replica, and this node compared their data after its start; null if it has not
+    public record Tick(
+            Role role,
+            SlotSet slots,
+            long keys,
+            long changes,
+            @Nullable LogPosition position,
+            @Nullable DataPosition successor,
+            long unixMs) {}
 
     /// @param filesMs the Unix time up to which they have the writes; 0 if there are none
+    /// @param position where they end; null if they do not say
     /// @param saves whether the node has save points
-    public record Loaded(long filesMs, long keys, boolean appendOnly, boolean saves, long unixMs) {}
+    public record Loaded(
+            long filesMs,
+            @Nullable LogPosition position,
+            long keys,
+            boolean appendOnly,
+            boolean saves,
+            long unixMs) {}
 
-    /// @param writeMs the node has made a write at this Unix time or later; 0 if none is known
-    private record Served(long keys, long countedMs, long writeMs) {}
+    /// The last write that the node is known to have had.
+    ///
+    /// @param unixMs it was made at this time or later; 0 if that is not known
+    private record Write(long unixMs, @Nullable LogPosition position) {
+        static final Write UNKNOWN = new Write(0, null);
+    }
+
+    private record Served(long keys, long countedMs, Write write) {
+        static Served parse(String text) {
+            Fields fields = Fields.parse(text);
+            return new Served(
+                    fields.number("keys"),
+                    fields.number("counted"),
+                    new Write(
+                            fields.number("write"),
+                            fields.optional("position").map(LogPosition::parse).orElse(null)));
+        }
+
+        String encode() {
+            return new Fields()
+                    .add("keys", keys)
+                    .add("counted", countedMs)
+                    .add("write", write.unixMs)
+                    .addAll("position", Stream.ofNullable(write.position).toList())
+                    .encode();
+        }
+    }
 
     private @Nullable Served served;
     private @Nullable RestartLoss suspected;
 
+    /// Whether the suspicion is about damaged files. It is not stored, because they may be repaired before the next start.
+    private boolean damaged;
+
     /// The oldest first.
     private final List<RestartLoss> losses = new ArrayList<>();
 
-    /// The last tick, if the node served then.
     private @Nullable Tick last;
-
-    private long writeMs;
+    private Write write = Write.UNKNOWN;
     private boolean recordDue;
 
     /// @param lines those of [#lines]; others are ignored
@@ -65,12 +111,7 @@ public final class RestartLossRules {
         for (String line : lines) {
             String rest = line.substring(line.indexOf(' ') + 1);
             if (line.startsWith(SERVED)) {
-                Fields fields = Fields.parse(rest);
-                served =
-                        new Served(
-                                fields.number("keys"),
-                                fields.number("counted"),
-                                fields.number("write"));
+                served = Served.parse(rest);
             } else if (line.startsWith(SUSPECTED)) {
                 suspected = loss(rest);
             } else if (line.startsWith(LOST)) {
@@ -88,14 +129,9 @@ public final class RestartLossRules {
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
         if (served != null) {
-            lines.add(
-                    SERVED
-                            + new Fields()
-                                    .add("keys", served.keys)
-                                    .add("counted", served.countedMs)
-                                    .add("write", served.writeMs));
+            lines.add(SERVED + served.encode());
         }
-        if (suspected != null) {
+        if (suspected != null && !damaged) {
             lines.add(SUSPECTED + suspected.encode());
         }
         losses.forEach(loss -> lines.add(LOST + loss.encode()));
@@ -106,43 +142,64 @@ public final class RestartLossRules {
         return List.copyOf(losses);
     }
 
-    /// A suspicion of an earlier start stays, because that start has written new files.
+    /// A suspicion of an earlier start stays, because that start has written new files. Only offsets can show that the right ones are back.
     public void loaded(Loaded loaded, List<KnownCopy> copies) {
         Served before = served;
-        if (suspected == null && before != null && lacksWrites(loaded, before)) {
-            suspected =
-                    new RestartLoss(
-                            loaded.unixMs,
-                            SlotSet.ALL,
-                            loaded.filesMs,
-                            before.keys,
-                            before.countedMs,
-                            loaded.keys,
-                            !loaded.appendOnly && (loaded.filesMs > 0 || !loaded.saves),
-                            copies,
-                            0);
-            served = null;
+        if (before != null && (suspected == null || hasOffsetsOf(loaded, before.write))) {
+            suspected = lacksWrites(loaded, before) ? loss(loaded, before, copies) : null;
         }
-        writeMs = served == null ? 0 : Math.min(served.writeMs, loaded.filesMs);
+        write = new Write(loaded.filesMs, loaded.position);
+    }
+
+    /// The node has started without data, because its files are damaged.
+    public void notLoaded(long unixMs, List<KnownCopy> copies) {
+        damaged = suspected == null;
+        loaded(new Loaded(0, null, 0, true, false, unixMs), copies);
+    }
+
+    private static RestartLoss loss(Loaded loaded, Served before, List<KnownCopy> copies) {
+        return new RestartLoss(
+                loaded.unixMs,
+                SlotSet.ALL,
+                loaded.filesMs,
+                before.keys,
+                before.countedMs,
+                loaded.keys,
+                !loaded.appendOnly && (loaded.filesMs > 0 || !loaded.saves),
+                copies,
+                0,
+                false);
+    }
+
+    private static boolean hasOffsetsOf(Loaded loaded, Write write) {
+        return loaded.position != null
+                && write.position != null
+                && loaded.position.history().equals(write.position.history());
     }
 
     private static boolean lacksWrites(Loaded loaded, Served before) {
-        if (loaded.keys > 0) {
-            return loaded.filesMs + (loaded.appendOnly ? SYNC_LAG_MS : ROUNDING_MS)
-                    < before.writeMs;
+        if (loaded.keys == 0 && before.keys == 0) {
+            return false;
         }
-        return before.keys > 0
-                && (loaded.filesMs == 0 || loaded.filesMs + ROUNDING_MS < before.writeMs);
+        LogPosition files = loaded.position;
+        LogPosition written = before.write.position;
+        if (files != null && written != null && files.isComparableWith(written)) {
+            return written.inShard().isAheadOf(files.inShard());
+        }
+        long toleranceMs = loaded.keys > 0 && loaded.appendOnly ? SYNC_LAG_MS : ROUNDING_MS;
+        return (loaded.keys == 0 && loaded.filesMs == 0)
+                || loaded.filesMs + toleranceMs < before.write.unixMs;
     }
 
     /// {@return whether [#lines] has changed}
     public boolean tick(Tick tick) {
         Tick previous = last;
-        last = tick.role == Role.SERVING ? tick : null;
+        last = tick;
         return switch (tick.role) {
             case SERVING -> serve(tick, previous);
             case WAITING -> false;
-            case OTHER -> stopRecording();
+            case REPLICA -> follow(tick, previous);
+            case OTHER -> reset();
             case STANDBY -> forget();
         };
     }
@@ -150,36 +207,59 @@ public final class RestartLossRules {
     private boolean serve(Tick tick, @Nullable Tick previous) {
         boolean confirmed = suspected != null;
         if (suspected != null) {
-            // The oldest losses have the oldest backups to protect.
-            if (losses.size() == LOSSES_MAX) {
-                losses.removeLast();
-            }
-            losses.add(suspected.withSlots(tick.slots));
-            suspected = null;
+            confirm(suspected.withSlots(tick.slots));
         }
-        if (previous != null && previous.changes != tick.changes) {
-            writeMs = previous.unixMs;
+        if (previous != null && previous.role == Role.SERVING && previous.changes != tick.changes) {
+            write = new Write(previous.unixMs, tick.position);
         }
         // After the clock was set back, later writes have earlier times.
-        if (writeMs > tick.unixMs) {
-            writeMs = 0;
+        if (write.unixMs > tick.unixMs) {
+            write = new Write(0, write.position);
         }
         if (!isRecordDue(tick)) {
             return confirmed;
         }
         recordDue = false;
-        served = new Served(tick.keys, tick.unixMs, writeMs);
+        served = new Served(tick.keys, tick.unixMs, write);
         return true;
     }
 
+    /// A replica stores nothing. It notes its last write for the time when it is promoted, because no client may write after that.
+    private boolean follow(Tick tick, @Nullable Tick previous) {
+        LogPosition noted = write.position;
+        if (tick.position != null && (noted == null || noted.offset() != tick.position.offset())) {
+            write = new Write(previous == null ? 0 : previous.unixMs, tick.position);
+        }
+        if (suspected != null && lacksWrites(tick.successor)) {
+            confirm(suspected.withSlots(tick.slots).afterFailover());
+            return true;
+        }
+        return stopRecording();
+    }
+
+    /// A replica that has taken over before this node could compare their data was elected in an ordinary failover, or chosen by an operator.
+    private boolean lacksWrites(@Nullable DataPosition successor) {
+        LogPosition written = served == null ? null : served.write.position;
+        return successor != null && written != null && written.inShard().isAheadOf(successor);
+    }
+
+    private void confirm(RestartLoss loss) {
+        // The oldest losses have the oldest backups to protect.
+        if (losses.size() == LOSSES_MAX) {
+            losses.removeLast();
+        }
+        losses.add(loss);
+        stopRecording();
+    }
+
     private boolean isRecordDue(Tick tick) {
-        Served stored = Objects.requireNonNullElse(served, new Served(0, 0, 0));
+        Served stored = Objects.requireNonNullElse(served, new Served(0, 0, Write.UNKNOWN));
         if (served == null && tick.keys == 0) {
             return false;
         }
         return tick.keys > 2 * stored.keys
                 || stored.countedMs > tick.unixMs
-                || (writeMs != stored.writeMs
+                || (!write.equals(stored.write)
                         && (recordDue || tick.unixMs - stored.countedMs >= RECORD_MS));
     }
 
@@ -202,14 +282,19 @@ public final class RestartLossRules {
     public boolean forget() {
         boolean hadLosses = !losses.isEmpty();
         losses.clear();
-        return stopRecording() || hadLosses;
+        return reset() || hadLosses;
+    }
+
+    private boolean reset() {
+        write = Write.UNKNOWN;
+        return stopRecording();
     }
 
     private boolean stopRecording() {
         boolean changed = served != null || suspected != null;
         served = null;
         suspected = null;
-        writeMs = 0;
+        damaged = false;
         return changed;
     }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.cluster.RestartLossRules.Role;
 import java.util.List;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,10 +24,18 @@ class RestartLossRulesTest {
     private long changes;
     private long lastWriteMs;
     private int records;
+    private @Nullable LogPosition position;
+    private @Nullable DataPosition successor;
+
+    private static LogPosition at(long epoch, long offset) {
+        return new LogPosition(new HistoryStamp(7, epoch).newReplicationId(new Random(1)), offset);
+    }
 
     private void tick(Role role) {
         nowMs += 100;
-        records += rules.tick(new RestartLossRules.Tick(role, SLOTS, keys, changes, nowMs)) ? 1 : 0;
+        var tick =
+                new RestartLossRules.Tick(role, SLOTS, keys, changes, position, successor, nowMs);
+        records += rules.tick(tick) ? 1 : 0;
     }
 
     private void write(long keysAfter) {
@@ -45,7 +55,8 @@ class RestartLossRulesTest {
         keys = keysLoaded;
         rules = new RestartLossRules(rules.lines());
         rules.loaded(
-                new RestartLossRules.Loaded(filesMs, keysLoaded, appendOnly, saves, nowMs),
+                new RestartLossRules.Loaded(
+                        filesMs, position, keysLoaded, appendOnly, saves, nowMs),
                 List.of(BACKUP));
         tick(Role.WAITING);
     }
@@ -80,13 +91,83 @@ class RestartLossRulesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"OTHER", "STANDBY"})
+    @EnumSource(names = {"REPLICA", "OTHER", "STANDBY"})
     void givenNoFiles_whenItGetsItsDataFromAnotherNode_thenNothingIsLost(Role role) {
         write(10);
         restart(0, 0);
         tick(role);
 
         assertThat(lossesOnceItServes()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 999, 1", "4, 2000, 1", "5, 1000, 0", "6, 10, 0", "-1, 999, 1", "-1, 1000, 0"})
+    void givenOldFiles_whenAReplicaTakesOver_thenItsPositionDecides(
+            long epoch, long offset, int losses) {
+        position = at(5, 1000);
+        write(10);
+        position = at(5, 100);
+        restart(lastWriteMs, 3);
+        restart(lastWriteMs, 3);
+        successor = new DataPosition(epoch, offset);
+        tick(Role.REPLICA);
+        tick(Role.REPLICA);
+
+        assertThat(new RestartLossRules(rules.lines()).losses())
+                .hasSize(losses)
+                .allMatch(loss -> loss.slots().equals(SLOTS) && loss.text().contains("a replica"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 999, 0, 1", "4, 2000, 0, 1", "5, 1000, 60000, 0", "6, 1000, 60000, 0"})
+    void givenFilesWithOffsets_whenItServes_thenTheirTimeDoesNotCount(
+            long epoch, long offset, long lagMs, int losses) {
+        position = at(5, 1000);
+        write(10);
+        position = at(epoch, offset);
+        restart(lastWriteMs - lagMs, 10);
+
+        assertThat(lossesOnceItServes()).hasSize(losses);
+    }
+
+    @Test
+    void givenAPromotionAndNoWriteSince_whenItRestartsWithOlderFiles_thenThatIsALoss() {
+        keys = 10;
+        position = at(5, 1000);
+        tick(Role.REPLICA);
+        position = at(6, 1000);
+        tick(Role.SERVING);
+        position = at(5, 400);
+        restart(nowMs - 60_000, 4);
+
+        assertThat(lossesOnceItServes()).hasSize(1);
+    }
+
+    @Test
+    void givenAStartWithoutFiles_whenTheyAreBackBeforeItServes_thenNothingIsLost() {
+        position = at(5, 1000);
+        write(10);
+        position = null;
+        restart(0, 0);
+        position = at(5, 1000);
+        restart(lastWriteMs, 10);
+
+        assertThat(lossesOnceItServes()).isEmpty();
+    }
+
+    @Test
+    void givenDamagedFiles_whenAnOlderReplicaTakesOver_thenOnlyThatIsStoredAsALoss() {
+        position = at(5, 1000);
+        write(10);
+        List<String> stored = rules.lines();
+        rules = new RestartLossRules(stored);
+        rules.notLoaded(nowMs, List.of());
+        assertThat(rules.lines()).isEqualTo(stored);
+
+        successor = new DataPosition(5, 999);
+        tick(Role.REPLICA);
+
+        assertThat(new RestartLossRules(rules.lines()).losses()).hasSize(1);
     }
 
     @Test
