@@ -218,8 +218,8 @@ jobs:
           - keys list hash zset stream pending
           - cache ttl clients nodes
           - soak --minutes 60
-          # Five seeds a night, and all from 1 to 40 in eight nights.
-          - pressure --seeds "$((GITHUB_RUN_NUMBER % 8 * 5 + 1))-$((GITHUB_RUN_NUMBER % 8 * 5 + 5))"
+          # Ten seeds for each memory limit, and all from 1 to 120 in four nights.
+          - pressure --seeds "$((GITHUB_RUN_NUMBER % 4 * 30 + 1))-$((GITHUB_RUN_NUMBER % 4 * 30 + 30))" --server dunlin
     steps:
       - uses: actions/checkout@v5
         with:

@@ -7,9 +7,11 @@ import dev.dunlin.benchmarks.scale.Variant.Durability;
 import dev.dunlin.benchmarks.scale.Variant.Server;
 import dev.dunlin.benchmarks.scale.pod.Deployment;
 import dev.dunlin.benchmarks.scale.pod.MemoryGroup;
+import dev.dunlin.benchmarks.scale.pod.Pod;
 import dev.dunlin.benchmarks.scale.pod.PodSettings;
 import dev.dunlin.benchmarks.scale.pod.Program;
 import dev.dunlin.benchmarks.scale.pod.Sandbox;
+import dev.dunlin.benchmarks.scale.pod.Waits;
 import dev.dunlin.benchmarks.scale.scenario.Group;
 import dev.dunlin.benchmarks.scale.scenario.Scenario;
 import dev.dunlin.benchmarks.scale.scenario.Scenarios;
@@ -52,8 +54,8 @@ import picocli.CommandLine.Option;
                   - ten times the size takes at most 15 times as long;
                   - in the soak, resident memory, live heap, threads and open files do not grow after the warm-up.
 
-                In the group pressure, a seed draws the data, a crowd of clients and an event. No popped job may be lost.
-                Errors count only if Redis serves all clients 512 MB below the limit. Waits are reported, not judged.
+                In the group pressure, a seed draws the memory limit, the data, a crowd of clients and an event. No job may
+                be lost, and a node must stay within its limit with its socket buffers. Waits are reported, not judged.
                 """,
         footer =
                 """
@@ -73,7 +75,7 @@ import picocli.CommandLine.Option;
                   bin/dev scale save --size 1                         the save of every data set
                   bin/dev scale full.sync full.save full.start full.migration --pod 8Gi --durability async
                                                                       large nodes, and their seconds for each GB
-                  bin/dev scale pressure --seeds 1-40                 seeded crowds; --list shows what each seed draws
+                  bin/dev scale pressure --seeds 1-30                 seeded crowds; --list shows what each seed draws
                   bin/dev scale soak --minutes 60                     look for leaks
                   bin/dev scale clients --checkout ../dunlin-1.0.0    another version, with its own chart\
                 """)
@@ -83,8 +85,17 @@ public final class Scale implements Callable<Integer> {
     private static final int SEEDS_MAX = 10_000;
     private static final long TIMEOUT_SECONDS_PER_GIB = 300;
 
+    private static final Duration START_MAX = Duration.ofMinutes(2);
+
     /// The scenarios of a group that run in one variant.
-    record Run(Group group, Variant variant, List<Scenario> scenarios) {}
+    record Run(Group group, Variant variant, List<Scenario> scenarios) {
+        /// {@return such as `dunlin async`, or `dunlin async 256Mi` if the group has a limit of its own}
+        String deployment() {
+            Group.Memory memory = group.memory();
+            return variant.deployment()
+                    + (memory == null ? "" : " " + (memory.limitBytes() >> 20) + "Mi");
+        }
+    }
 
     @CommandLine.Parameters(
             paramLabel = "SCENARIO",
@@ -125,7 +136,8 @@ public final class Scale implements Callable<Integer> {
     @Option(
             names = "--pod",
             paramLabel = "MEMORY",
-            description = "The memory limit of a pod, in Mi or Gi. Default: 2Gi.")
+            description =
+                    "The memory limit of a pod, in Mi or Gi, except in the group pressure. Default: 2Gi.")
     String pod = "2Gi";
 
     @Option(
@@ -139,7 +151,7 @@ public final class Scale implements Callable<Integer> {
             paramLabel = "N[-N],...",
             split = ",",
             hideParamSyntax = true,
-            description = "The seeds of the group pressure, such as 7 or 1-40. Default: 1-5.")
+            description = "The seeds of the group pressure, such as 7 or 1-30. Default: 1-5.")
     List<String> seeds = List.of("1-5");
 
     @Option(
@@ -326,17 +338,21 @@ public final class Scale implements Callable<Integer> {
         progress("rendering the chart, and preparing the launchers");
         Map<String, Deployment> deployments = new LinkedHashMap<>();
         for (Run run : runs) {
-            if (!deployments.containsKey(run.variant().deployment())) {
-                deployments.put(run.variant().deployment(), deploy(run.variant()));
+            if (!deployments.containsKey(run.deployment())) {
+                deployments.put(run.deployment(), deploy(run, parent));
             }
         }
         Program.run(launcher("clusterctl"), "--version");
         var report = new ScaleReport(out, output.resolve("results.json"), deployments);
         int total = runs.stream().mapToInt(run -> run.scenarios().size()).sum();
         for (Run run : runs) {
-            Deployment deployment =
-                    Objects.requireNonNull(deployments.get(run.variant().deployment()));
             Group group = run.group();
+            Deployment shared = Objects.requireNonNull(deployments.get(run.deployment()));
+            Group.Memory memory = group.memory();
+            Deployment deployment =
+                    memory == null
+                            ? shared
+                            : shared.with("maxmemory-policy " + memory.maxmemoryPolicy());
             String name =
                     group.name().equals(Scenarios.PRESSURE)
                             ? group.nameOf(run.scenarios().getFirst())
@@ -353,12 +369,51 @@ public final class Scale implements Callable<Integer> {
         return report.finish();
     }
 
-    private Deployment deploy(Variant variant) throws IOException, InterruptedException {
+    private Deployment deploy(Run run, MemoryGroup parent)
+            throws IOException, InterruptedException {
+        Group.Memory memory = run.group().memory();
+        if (memory == null) {
+            return deploy(run.variant(), podBytes());
+        }
+        Deployment deployment = deploy(run.variant(), memory.limitBytes());
+        // Redis gets the same value.
+        var dunlin = new Variant(Server.DUNLIN, Durability.ASYNC, 1);
+        long maxmemoryBytes =
+                fittingMaxmemoryBytes(
+                        deployment.dunlin() ? deployment : deploy(dunlin, memory.limitBytes()),
+                        parent);
+        progress(run.deployment() + ": maxmemory is " + (maxmemoryBytes >> 20) + " MB");
+        return deployment.with("maxmemory " + maxmemoryBytes);
+    }
+
+    /// Asks a node of its own, because some limits of a node follow from the `maxmemory` with which it starts.
+    private long fittingMaxmemoryBytes(Deployment dunlin, MemoryGroup parent)
+            throws IOException, InterruptedException {
+        var sandbox = new Sandbox(dunlin, parent, output.resolve("maxmemory"));
+        var onSignal = new Thread(sandbox::killAll);
+        Runtime.getRuntime().addShutdownHook(onSignal);
+        try {
+            Pod probe = sandbox.newPod();
+            Waits.within(START_MAX, probe::start);
+            if (probe.ask("INFO", "memory").contains("maxmemory_fitting:")) {
+                return probe.number("memory", "maxmemory_fitting");
+            }
+            progress(
+                    "this version does not report maxmemory_fitting, so the chart's maxmemory stays");
+            return dunlin.settings().maxmemoryBytes();
+        } finally {
+            sandbox.destroy();
+            Runtime.getRuntime().removeShutdownHook(onSignal);
+        }
+    }
+
+    private Deployment deploy(Variant variant, long limitBytes)
+            throws IOException, InterruptedException {
         boolean dunlin = variant.server() == Server.DUNLIN;
         boolean lossless = variant.durability() == Durability.LOSSLESS;
         String program = dunlin ? launcher("dunlin-node") : redis;
         PodSettings settings =
-                PodSettings.render(helm, checkout.toAbsolutePath(), podBytes(), lossless);
+                PodSettings.render(helm, checkout.toAbsolutePath(), limitBytes, lossless);
         // A launcher builds and records its class cache now, outside the limit and the measured
         // time.
         String version = Program.run(program, "--version").strip();

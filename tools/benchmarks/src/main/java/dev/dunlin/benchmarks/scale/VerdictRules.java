@@ -14,9 +14,6 @@ final class VerdictRules {
     private static final double WAIT_MS_MAX = 250;
     private static final int PRESSURE_WAIT_FACTOR = 3;
 
-    /// If Redis leaves this much of the limit, there is room for the same work and a JVM.
-    private static final long SPARE_BYTES = 512L << 20;
-
     private static final int SIZE_FACTOR = 10;
     private static final int DURATION_FACTOR_MAX = 15;
 
@@ -49,9 +46,6 @@ final class VerdictRules {
         if (outcome.variant().server() != Variant.Server.DUNLIN) {
             return List.of();
         }
-        if (outcome.rule() == Scenario.Rule.PRESSURE && easyReference(outcome, all).isEmpty()) {
-            return losses(outcome);
-        }
         List<String> found = new ArrayList<>(failures(outcome));
         List<Outcome> references =
                 all.stream()
@@ -82,11 +76,9 @@ final class VerdictRules {
                 || outcome.variant().server() != Variant.Server.DUNLIN) {
             return List.of();
         }
-        Optional<Outcome> redis = easyReference(outcome, all);
+        Optional<Outcome> redis = flawlessReference(outcome, all);
         if (redis.isEmpty()) {
-            String reason =
-                    "not judged, because no run of Redis served all clients 512 MB below the limit: ";
-            return errors(outcome).map(errors -> reason + errors).stream().toList();
+            return List.of();
         }
         double waitMs = outcome.figures().longestWaitMs();
         double goalMs =
@@ -100,18 +92,17 @@ final class VerdictRules {
                         goalMs));
     }
 
-    /// {@return the run of the same seed on Redis, if it served all clients with memory to spare}
-    private static Optional<Outcome> easyReference(Outcome outcome, List<Outcome> all) {
+    /// {@return the run of the same seed on Redis, if nothing went wrong in it}
+    private static Optional<Outcome> flawlessReference(Outcome outcome, List<Outcome> all) {
         return all.stream()
                 .filter(other ->
                         other.variant().server() == Variant.Server.REDIS
                                 && other.scenario().equals(outcome.scenario())
-                                && failures(other).isEmpty()
-                                && other.peakResidentBytes() <= other.limitBytes() - SPARE_BYTES)
+                                && failures(other).isEmpty())
                 .findFirst();
     }
 
-    /// {@return what no load excuses: a node that was killed or failed over, data that differs, and lost jobs}
+    /// {@return a node that was killed or failed over, data that differs, lost jobs, and memory above the limit}
     private static List<String> losses(Outcome outcome) {
         List<String> found = new ArrayList<>();
         if (!outcome.finished()) {
@@ -119,7 +110,16 @@ final class VerdictRules {
         }
         long lostJobs = outcome.figures().counts().getOrDefault(Figures.LOST_JOBS, 0L);
         if (lostJobs > 0) {
-            found.add(lostJobs + " popped jobs reached no worker");
+            found.add(lostJobs + " jobs left their queue and reached no worker");
+        }
+        long peakMb = outcome.figures().counts().getOrDefault(Figures.PEAK_WITH_SOCKETS_MB, 0L);
+        if (peakMb << 20 > outcome.limitBytes()) {
+            found.add(
+                    "a node took "
+                            + peakMb
+                            + " MB with its socket buffers; the limit is "
+                            + (outcome.limitBytes() >> 20)
+                            + " MB");
         }
         return found;
     }

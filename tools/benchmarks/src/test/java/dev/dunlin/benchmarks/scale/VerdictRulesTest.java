@@ -87,30 +87,23 @@ class VerdictRulesTest {
         Outcome killedRedis = seed(REDIS, 2048, 0, 0, "killed");
 
         assertThat(judge(killedRedis, seed(DUNLIN, 2048, 0, 0, "killed"))).contains("killed");
-        assertThat(judge(killedRedis, seed(DUNLIN, 100, 0, 1, ""))).contains("1 popped jobs");
-        assertThat(judge(seed(DUNLIN, 100, 0, 1, ""))).contains("1 popped jobs");
+        assertThat(judge(killedRedis, seed(DUNLIN, 100, 0, 1, ""))).contains("1 jobs left");
+        assertThat(judge(seed(DUNLIN, 100, 0, 1, ""))).contains("1 jobs left");
         assertThat(judge(killedRedis, seed(DUNLIN, 2047, 0, 0, ""))).isEmpty();
     }
 
     @Test
-    void givenAnUnservedClient_whenRedisServedAllWith512MbToSpare_thenOnlyThenItFails() {
+    void givenAnUnservedClient_whenJudged_thenItFailsWhateverRedisDid() {
         Outcome unserved = seed(DUNLIN, 100, 1, 0, "");
-        Outcome otherSeed = outcome("pressure.2", Rule.PRESSURE, REDIS, times(1, 1, 1), "");
 
-        assertThat(judge(seed(REDIS, 1536, 0, 0, ""), unserved)).contains("1 errors");
-        for (Outcome redis :
-                List.of(
-                        seed(REDIS, 1537, 0, 0, ""),
-                        seed(REDIS, 100, 1, 0, ""),
-                        seed(REDIS, 100, 0, 1, ""),
-                        seed(REDIS, 100, 0, 0, "killed"),
-                        otherSeed)) {
-            assertThat(judge(redis, unserved)).isEmpty();
-            assertThat(VerdictRules.remarks(unserved, List.of(redis, unserved)))
-                    .singleElement()
-                    .asString()
-                    .contains("not judged", "1 errors");
-        }
+        assertThat(judge(unserved)).contains("1 errors");
+        assertThat(judge(seed(REDIS, 2048, 1, 0, "killed"), unserved)).contains("1 errors");
+    }
+
+    @Test
+    void givenASeed_whenANodeIsAboveItsLimitWithItsSockets_thenItFails() {
+        assertThat(judge(seed(DUNLIN, 2048, 0, 0, ""))).isEmpty();
+        assertThat(judge(seed(DUNLIN, 2049, 0, 0, ""))).contains("2049 MB with its socket buffers");
     }
 
     @Test
@@ -138,7 +131,7 @@ class VerdictRulesTest {
                         1,
                         errors,
                         "closed",
-                        Map.of(Figures.LOST_JOBS, lostJobs),
+                        Map.of(Figures.LOST_JOBS, lostJobs, Figures.PEAK_WITH_SOCKETS_MB, peakMb),
                         Map.of());
         return new Outcome(
                 "pressure.1",

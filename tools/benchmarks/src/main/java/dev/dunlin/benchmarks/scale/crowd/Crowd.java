@@ -10,10 +10,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Runs loads together, and knows the data that they must leave.
@@ -23,13 +25,17 @@ public final class Crowd {
     /// A request or its reply has about 1 MB, or one larger item.
     private static final int REQUESTS_PER_BATCH = 4;
 
+    /// How a node says that a reply would be above its limit.
+    private static final Pattern TOO_LARGE = Pattern.compile("(OOM|ERR) .*\\breply\\b.*");
+
     private record Part(Load load, Workload workload) {}
 
     private record Client(Part part, int number) {}
 
     private final List<Part> parts = new ArrayList<>();
     private final Set<Client> unserved = ConcurrentHashMap.newKeySet();
-    private final AtomicLong longestFastNanos = new AtomicLong();
+    private final Map<String, Long> longestRoundsMs = new ConcurrentHashMap<>();
+    private final AtomicInteger refusals = new AtomicInteger();
 
     /// Writes the data of the loads to the server at `port`.
     public void add(List<Load> loads, int port) throws IOException {
@@ -46,8 +52,9 @@ public final class Crowd {
     /// Runs all clients to their end.
     ///
     /// @param limit a client that needs longer is stopped
+    /// @param replyBytesMax a server may refuse to read a larger hash, but must keep the connection
     /// @param errors gets, at once and from any thread, the kind of each client that was not served, and the reason
-    public void run(int port, Duration limit, BiConsumer<String, String> errors)
+    public void run(int port, Duration limit, long replyBytesMax, BiConsumer<String, String> errors)
             throws IOException, InterruptedException {
         List<Client> clients = new ArrayList<>();
         for (Part part : parts) {
@@ -60,7 +67,7 @@ public final class Crowd {
                 i -> {
                     Client client = clients.get(i);
                     try {
-                        Waits.within(limit, () -> work(client, port));
+                        Waits.within(limit, () -> work(client, port, replyBytesMax));
                     } catch (IOException e) {
                         unserved.add(client);
                         errors.accept(
@@ -81,7 +88,7 @@ public final class Crowd {
         int lost = 0;
         try (var control = new ControlClient(port)) {
             for (Part part : parts) {
-                lost += part.workload instanceof Jobs jobs ? jobs.countLost(control) : 0;
+                lost += part.workload.countLost(control);
             }
         }
         return lost;
@@ -100,19 +107,35 @@ public final class Crowd {
         return parts.stream().mapToInt(part -> part.workload.keys()).sum();
     }
 
-    /// {@return the longest round of a fast client}
-    public long longestFastMs() {
-        return Duration.ofNanos(longestFastNanos.get()).toMillis();
+    /// {@return the longest round of the fast clients and of the batches, by the name of their load}
+    public Map<String, Long> longestRoundsMs() {
+        return Map.copyOf(longestRoundsMs);
     }
 
-    private void work(Client client, int port) throws IOException, InterruptedException {
+    /// {@return how many reads were refused because their reply was too large}
+    public int refusals() {
+        return refusals.get();
+    }
+
+    private void work(Client client, int port, long replyBytesMax)
+            throws IOException, InterruptedException {
         Load load = client.part.load;
         Load.Timing timing = load.timing();
         Thread.sleep(timing.startMs() + (long) timing.spreadMs() * client.number / load.clients());
         try (var connection = new CrowdClient(load, port)) {
             for (int round = 0; round < load.rounds(); round++) {
                 Thread.sleep(round == 0 ? 0 : timing.gapMs());
-                exchange(client, connection, round);
+                try {
+                    exchange(client, connection, round);
+                } catch (CrowdClient.Refusal e) {
+                    if (load.kind() != Load.Kind.SLOW
+                            || client.part.workload.replyBytes(client.number) <= replyBytesMax
+                            || !TOO_LARGE.matcher(String.valueOf(e.getMessage())).matches()) {
+                        throw e;
+                    }
+                    connection.exchange(() -> Stream.of(Items.command("PING")), 0);
+                    refusals.incrementAndGet();
+                }
             }
         }
     }
@@ -126,12 +149,12 @@ public final class Crowd {
                     connection.exchange(
                             () -> workload.requests(client.number, round),
                             workload.replyBytes(client.number));
-            if (workload instanceof Jobs jobs) {
-                jobs.delivered(numbers);
-            }
+            workload.delivered(numbers);
         } finally {
-            if (client.part.load.kind() == Load.Kind.FAST) {
-                longestFastNanos.accumulateAndGet(System.nanoTime() - startNanos, Math::max);
+            Load.Kind kind = client.part.load.kind();
+            if (kind == Load.Kind.FAST || kind == Load.Kind.BATCHES) {
+                long roundMs = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
+                longestRoundsMs.merge(kind.label(), roundMs, Math::max);
             }
         }
     }
@@ -143,12 +166,15 @@ public final class Crowd {
             case EXPORT, PAUSED -> new StringWorkloads.Reads(load, items);
             case PIPELINE -> new StringWorkloads.ReadsAndWrites(load, items);
             case TRANSACTION -> new StringWorkloads.Renewals(load, items);
-            case UPLOAD -> new StringWorkloads.Uploads(items);
+            case UPLOAD, BURST -> new StringWorkloads.Uploads(items);
+            case BATCHES -> new StringWorkloads.Batches(load, new StringWorkloads.Uploads(items));
+            case HEAP -> new StringWorkloads.Decodes(items);
             case DOCUMENTS -> new StringWorkloads.Documents(load, items, json);
             case SLOW -> new CollectionWorkloads.HashReads(items);
             case REPLACE -> new CollectionWorkloads.Replacements(load, items);
             case TRIM -> new CollectionWorkloads.Trims(load, items);
-            case POP -> new Jobs(load);
+            case POP -> new Jobs(load, load.itemBytes());
+            case CLAIM_SCRIPT, CLAIM_MULTI -> new Claims(load);
         };
     }
 

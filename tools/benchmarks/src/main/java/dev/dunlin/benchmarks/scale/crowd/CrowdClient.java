@@ -23,6 +23,15 @@ import java.util.stream.Stream;
 final class CrowdClient implements Closeable {
     private static final int PART_BYTES = 16 << 10;
 
+    /// An error reply, after which the connection still works.
+    static final class Refusal extends IOException {
+        private static final long serialVersionUID = 1;
+
+        Refusal(String error) {
+            super(error);
+        }
+    }
+
     private record Link(Socket socket, RespClient requests, Replies replies) {}
 
     private final Load load;
@@ -33,7 +42,7 @@ final class CrowdClient implements Closeable {
         link = connect(load, port);
     }
 
-    /// {@return the first four bytes of each popped job}
+    /// {@return the first four bytes of each bulk string, if the load takes jobs}
     ///
     /// @throws IOException if a reply is an error, or the replies do not have `replyBytes`
     List<Integer> exchange(Supplier<Stream<Request>> round, long replyBytes)
@@ -49,7 +58,7 @@ final class CrowdClient implements Closeable {
                             .orElse("");
             for (String error : errors) {
                 if (redirect.isEmpty() || !error.matches("(MOVED|ASK|TRYAGAIN|EXECABORT) .*")) {
-                    throw new IOException(error);
+                    throw new Refusal(error);
                 }
             }
             if (errors.isEmpty()) {
@@ -84,7 +93,7 @@ final class CrowdClient implements Closeable {
         socket.setTcpNoDelay(true);
         var slow = new Throttle(load.timing().slowMs(), load.timing().bytesPerSecond());
         var none = new Throttle(0, 0);
-        boolean uploads = load.kind() == Load.Kind.UPLOAD;
+        boolean uploads = load.kind().uploads();
         OutputStream out = inParts(socket.getOutputStream(), uploads ? slow : none);
         var requests =
                 new RespClient(
@@ -94,9 +103,7 @@ final class CrowdClient implements Closeable {
                         0);
         var replies =
                 new Replies(
-                        socket.getInputStream(),
-                        uploads ? none : slow,
-                        load.kind() == Load.Kind.POP);
+                        socket.getInputStream(), uploads ? none : slow, load.kind().takesJobs());
         return new Link(socket, requests, replies);
     }
 

@@ -19,11 +19,11 @@ final class Jobs implements Workload {
     private final List<List<Integer>> deliveries = new CopyOnWriteArrayList<>();
     private int popped;
 
-    Jobs(Load load) {
+    Jobs(Load load, int jobBytes) {
         this.load = load;
         var drawn = new Items(load);
         int count = Math.max(drawn.count(), load.clients() * load.rounds() * load.batch() + 1);
-        items = new Items(drawn.name(), count, drawn.itemBytes());
+        items = new Items(drawn.name(), count, jobBytes);
     }
 
     @Override
@@ -41,14 +41,18 @@ final class Jobs implements Workload {
         return (long) load.batch() * items.itemBytes();
     }
 
-    void delivered(List<Integer> jobs) {
+    @Override
+    public void delivered(List<Integer> jobs) {
         deliveries.add(jobs);
     }
 
-    /// {@return how many jobs have left the list, and have reached no worker}
-    ///
-    /// @throws IOException if a job was delivered twice, or is still in the list
-    int countLost(ControlClient server) throws IOException {
+    /// {@return the jobs that had left the list when the lost ones were counted}
+    List<byte[]> taken() {
+        return items.values(0, popped, 0);
+    }
+
+    @Override
+    public int countLost(ControlClient server) throws IOException {
         popped = items.count() - Integer.parseInt(server.ask("LLEN", items.name()));
         Set<Integer> seen = new HashSet<>();
         for (List<Integer> jobs : deliveries) {

@@ -22,6 +22,11 @@ public record Load(
         TRIM("trim a sorted set"),
         PAUSED("pipeline GETs"),
         DOCUMENTS("update JSON documents"),
+        HEAP("decode a long JSON text in a script"),
+        CLAIM_SCRIPT("claim jobs in a script"),
+        CLAIM_MULTI("claim jobs in one MULTI"),
+        BURST("send a value, all at once"),
+        BATCHES("send SETs in one MULTI, all at once"),
         FAST("read a value or run a script, and do not delay");
 
         private final String description;
@@ -31,7 +36,16 @@ public record Load(
         }
 
         String label() {
-            return name().toLowerCase(Locale.ROOT);
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+
+        /// {@return whether its timing slows the requests, and not the replies}
+        boolean uploads() {
+            return this == UPLOAD || this == BURST || this == BATCHES;
+        }
+
+        boolean takesJobs() {
+            return this == POP || this == CLAIM_SCRIPT || this == CLAIM_MULTI;
         }
     }
 
@@ -40,7 +54,7 @@ public record Load(
     /// @param startMs when the first client starts
     /// @param spreadMs the others start evenly within this time
     /// @param gapMs the pause between two rounds
-    /// @param slowMs for this time after its first byte, a client reads or uploads at `bytesPerSecond`, and then at full speed
+    /// @param slowMs for this time after it has connected, a client reads or uploads at `bytesPerSecond`, and then at full speed
     /// @param bytesPerSecond 0 for a pause
     public record Timing(int startMs, int spreadMs, int gapMs, int slowMs, int bytesPerSecond) {}
 

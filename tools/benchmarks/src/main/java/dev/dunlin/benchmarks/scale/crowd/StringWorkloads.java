@@ -154,8 +154,13 @@ final class StringWorkloads {
 
         @Override
         public Stream<Request> requests(int client, int round) {
-            int item = client % items.count();
-            return Stream.of(Items.command("SET", items.key(item), values.get(item)));
+            return Stream.of(set(client));
+        }
+
+        /// {@return a SET, of all strings in turn}
+        Request set(int turn) {
+            int item = turn % items.count();
+            return Items.command("SET", items.key(item), values.get(item));
         }
 
         /// One client for each string is enough.
@@ -172,6 +177,95 @@ final class StringWorkloads {
         @Override
         public int keys() {
             return items.count();
+        }
+    }
+
+    /// In a transaction, a client replaces shared strings as in [Uploads], and stores the round in a key of its own.
+    record Batches(Load load, Uploads uploads) implements Workload {
+        @Override
+        public Stream<Request> create() {
+            return uploads.create();
+        }
+
+        @Override
+        public Stream<Request> requests(int client, int round) {
+            return Items.transaction(
+                    Stream.concat(
+                            sets(client * load.batch(), load.batch()),
+                            Stream.of(mark(client, round))));
+        }
+
+        @Override
+        public Stream<Request> complete(int client) {
+            return Stream.concat(
+                    sets(client * load.batch(), Math.min(load.batch(), uploads.keys())),
+                    Stream.of(mark(client, load.rounds() - 1)));
+        }
+
+        @Override
+        public Stream<Request> read() {
+            return Stream.concat(
+                    uploads.read(),
+                    IntStream.range(0, load.clients())
+                            .mapToObj(client ->
+                                    Items.command("GET", roundKey(client))
+                                            .expecting(Integer.toString(load.rounds() - 1))));
+        }
+
+        @Override
+        public int keys() {
+            return uploads.keys() + load.clients();
+        }
+
+        private Stream<Request> sets(int first, int count) {
+            return IntStream.range(first, first + count).mapToObj(uploads::set);
+        }
+
+        private Request mark(int client, int round) {
+            return Items.command("SET", roundKey(client), round);
+        }
+
+        private String roundKey(int client) {
+            return uploads.items().name() + "-round" + client;
+        }
+    }
+
+    /// A script decodes a JSON array of small objects, which takes many times its length in the heap, and returns the last name.
+    record Decodes(Items items) implements Workload {
+        private static final String NAME = "user0001234";
+        private static final String OBJECT =
+                "{\"id\":1234,\"name\":\"" + NAME + "\",\"tags\":[\"a\",\"b\"],\"score\":1851.5}";
+        private static final String SCRIPT =
+                "local all = cjson.decode(redis.call('get', KEYS[1])) return all[#all].name";
+
+        @Override
+        public Stream<Request> create() {
+            return Stream.of(Items.command("SET", items.name(), text()));
+        }
+
+        @Override
+        public Stream<Request> requests(int client, int round) {
+            return Stream.of(Items.command("EVAL", SCRIPT, 1, items.name()));
+        }
+
+        @Override
+        public long replyBytes(int client) {
+            return NAME.length();
+        }
+
+        @Override
+        public Stream<Request> read() {
+            return Stream.of(Items.command("GET", items.name()).expecting(text()));
+        }
+
+        @Override
+        public int keys() {
+            return 1;
+        }
+
+        private String text() {
+            int objects = items.itemBytes() / (OBJECT.length() + 1);
+            return "[" + String.join(",", Collections.nCopies(objects, OBJECT)) + "]";
         }
     }
 

@@ -4,18 +4,18 @@ package dev.dunlin.benchmarks.scale.crowd;
 import java.io.IOException;
 import java.time.Duration;
 
-/// Slows a transfer for some time after its first bytes.
+/// Slows a transfer until some time from now. So clients that a server serves in turn do not each add that time.
 ///
 /// Thread: one.
 final class Throttle {
-    private final long slowNanos;
+    private final long endNanos;
     private final int bytesPerSecond;
     private long startNanos;
     private long movedBytes;
 
     /// @param bytesPerSecond 0 for a pause
     Throttle(int slowMs, int bytesPerSecond) {
-        slowNanos = Duration.ofMillis(slowMs).toNanos();
+        endNanos = System.nanoTime() + Duration.ofMillis(slowMs).toNanos();
         this.bytesPerSecond = bytesPerSecond;
     }
 
@@ -25,7 +25,11 @@ final class Throttle {
             startNanos = System.nanoTime();
         }
         movedBytes += bytes;
-        long dueNanos = (long) Math.min((double) slowNanos, movedBytes * 1e9 / bytesPerSecond);
+        long dueNanos =
+                (long)
+                        Math.min(
+                                (double) (endNanos - startNanos),
+                                movedBytes * 1e9 / bytesPerSecond);
         long earlyNanos = dueNanos - (System.nanoTime() - startNanos);
         try {
             if (earlyNanos > 0) {

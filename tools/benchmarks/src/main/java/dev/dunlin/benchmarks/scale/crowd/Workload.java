@@ -2,6 +2,9 @@
 package dev.dunlin.benchmarks.scale.crowd;
 
 import dev.dunlin.benchmarks.scale.data.Request;
+import dev.dunlin.benchmarks.server.ControlClient;
+import java.io.IOException;
+import java.util.List;
 import java.util.stream.Stream;
 
 /// The data and the requests of one load. All its keys are in the first slot.
@@ -18,6 +21,18 @@ interface Workload {
 
     /// {@return the length of all bulk strings in the replies to one round}
     default long replyBytes(int client) {
+        return 0;
+    }
+
+    /// Records that all replies of a round have arrived.
+    ///
+    /// @param numbers the first four bytes of each bulk string, if the load takes jobs
+    default void delivered(List<Integer> numbers) {}
+
+    /// {@return how many jobs have left their list, and have reached no worker}
+    ///
+    /// @throws IOException if a job was delivered twice, or is still in the list
+    default int countLost(ControlClient server) throws IOException {
         return 0;
     }
 

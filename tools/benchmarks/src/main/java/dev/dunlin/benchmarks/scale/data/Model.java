@@ -53,13 +53,32 @@ public final class Model {
     ///
     /// @throws IOException with the first difference
     public static void compare(Pipeline servers, List<Model> models) throws IOException {
-        compare(servers, models, 0);
+        compare(servers, models, 0, 0);
     }
 
     /// @param otherKeys how many keys belong to none of the models
-    public static void compare(Pipeline servers, List<Model> models, int otherKeys)
+    /// @param evictableKeys how many further keys there may be
+    public static void compare(
+            Pipeline servers, List<Model> models, int otherKeys, long evictableKeys)
             throws IOException {
-        long keys = otherKeys;
+        long keys = otherKeys + countEqualKeys(servers, models);
+        long found = servers.countKeys();
+        if (found < keys || found > keys + evictableKeys) {
+            throw new IOException(
+                    "data differs: there are "
+                            + found
+                            + " keys, not "
+                            + keys
+                            + (evictableKeys == 0 ? "" : " to " + (keys + evictableKeys)));
+        }
+    }
+
+    /// Reads every item.
+    ///
+    /// @return how many keys of the models were not evicted
+    /// @throws IOException with the first difference
+    public static long countEqualKeys(Pipeline servers, List<Model> models) throws IOException {
+        long keys = 0;
         for (Model model : models) {
             for (int first = 0; first < model.items(); first += Shape.BLOCK_ITEMS) {
                 servers.send(model.read(first));
@@ -69,11 +88,7 @@ public final class Model {
             keys += model.keys();
         }
         servers.finish();
-        keys -= servers.evictedKeys();
-        long found = servers.countKeys();
-        if (found != keys) {
-            throw new IOException("data differs: there are " + found + " keys, not " + keys);
-        }
+        return keys - servers.evictedKeys();
     }
 
     public int items() {

@@ -4,10 +4,12 @@ package dev.dunlin.benchmarks.scale.pod;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.benchmarks.os.ProcessMemory;
+import dev.dunlin.benchmarks.os.SocketQueues;
 import dev.dunlin.benchmarks.scale.data.Connections;
 import dev.dunlin.benchmarks.server.ControlClient;
 import dev.dunlin.formats.resp.Reply;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: the scenario's. The runner calls [#residentBytes], [#checkAlive] and [#remove].
 public final class Pod {
+    /// The memory that the kernel cannot take back from a node.
+    public record Memory(long anonymousBytes, long socketBytes) {}
+
     private final Sandbox sandbox;
     private final MemoryGroup group;
     private final int port;
@@ -46,12 +51,7 @@ public final class Pod {
             // A Dunlin node in a cluster does not wait either.
             own.add("repl-diskless-sync-delay 0");
         }
-        List<String> lines = new ArrayList<>(deployment.settings().directives());
-        for (String override : own) {
-            lines.removeIf(line -> line.startsWith(override.split(" ", 2)[0] + " "));
-            lines.add(override);
-        }
-        Files.write(directory.resolve("redis.conf"), lines);
+        Files.write(directory.resolve("redis.conf"), deployment.settings().with(own).directives());
         group = parent.child(deployment.settings().limitBytes());
     }
 
@@ -171,6 +171,19 @@ public final class Pod {
         } catch (IOException _) {
             // checkAlive reports a node that has ended.
             return 0;
+        }
+    }
+
+    /// {@return the node's memory; none if it does not run} Control groups v1 do not count socket buffers, so these come from `queues`.
+    public Memory memory(SocketQueues queues) throws IOException {
+        Program now = program;
+        try {
+            return now == null
+                    ? new Memory(0, 0)
+                    : new Memory(group.anonymousBytes(), queues.bytesOf(now.pid(), port));
+        } catch (FileSystemException _) {
+            // The process has just ended, which checkAlive reports.
+            return new Memory(0, 0);
         }
     }
 

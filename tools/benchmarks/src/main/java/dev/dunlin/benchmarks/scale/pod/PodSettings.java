@@ -57,6 +57,25 @@ public record PodSettings(long limitBytes, List<String> directives, List<String>
         return new PodSettings(limitBytes, directives, options);
     }
 
+    /// {@return the same with these lines of redis.conf in place of the chart's}
+    public PodSettings with(List<String> overrides) {
+        List<String> lines = new ArrayList<>(directives);
+        for (String override : overrides) {
+            lines.removeIf(line -> line.startsWith(override.split(" ", 2)[0] + " "));
+            lines.add(override);
+        }
+        return new PodSettings(limitBytes, lines, javaOptions);
+    }
+
+    /// {@return `maxmemory`, which the chart gives in bytes}
+    public long maxmemoryBytes() {
+        return directives.stream()
+                .filter(line -> line.startsWith("maxmemory "))
+                .mapToLong(line -> Long.parseLong(line.split(" ", 2)[1]))
+                .findFirst()
+                .orElseThrow();
+    }
+
     /// {@return the same without the directives that this redis-server does not know}
     public PodSettings knownTo(String redis) throws IOException, InterruptedException {
         List<String> known = new ArrayList<>();

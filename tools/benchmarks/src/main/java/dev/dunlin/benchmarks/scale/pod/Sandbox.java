@@ -48,6 +48,11 @@ public final class Sandbox {
         return directory;
     }
 
+    /// {@return the directory that is kept after the run}
+    public Path logs() {
+        return logs;
+    }
+
     /// {@return a node that is not started yet}
     ///
     /// @param overrides lines of redis.conf that replace those of the chart
@@ -117,13 +122,18 @@ public final class Sandbox {
         throw new IOException("no port is free");
     }
 
+    /// Kills all processes.
+    public synchronized void killAll() {
+        programs.forEach(Program::close);
+    }
+
     /// Kills all processes, and removes their control groups and files.
     public synchronized void destroy() throws IOException, InterruptedException {
         if (destroyed) {
             return;
         }
         destroyed = true;
-        programs.forEach(Program::close);
+        killAll();
         while (!pods.isEmpty()) {
             pods.removeLast().remove();
         }

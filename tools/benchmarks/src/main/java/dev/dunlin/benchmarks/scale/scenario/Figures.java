@@ -20,8 +20,11 @@ public record Figures(
         String firstError,
         Map<String, Long> counts,
         Map<String, List<Long>> series) {
-    /// The count of the popped jobs that have reached no worker.
+    /// The count of the popped or claimed jobs that have reached no worker.
     public static final String LOST_JOBS = "lost jobs";
+
+    /// The most anonymous memory and socket buffers that one node had at the same moment, rounded up.
+    public static final String PEAK_WITH_SOCKETS_MB = "peak with sockets in MB";
 
     public double longestWaitMs() {
         return Math.max(longestReadMs, longestWriteMs);

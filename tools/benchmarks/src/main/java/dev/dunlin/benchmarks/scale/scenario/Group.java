@@ -4,9 +4,24 @@ package dev.dunlin.benchmarks.scale.scenario;
 import dev.dunlin.benchmarks.scale.pod.Sandbox;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Scenarios that share one filled cluster. Any of them may be left out, but their order is fixed.
-public record Group(String name, String description, SetUp setUp, List<Scenario> scenarios) {
+///
+/// @param memory null for the pod of the command line, with the chart's `maxmemory`
+public record Group(
+        String name,
+        String description,
+        @Nullable Memory memory,
+        SetUp setUp,
+        List<Scenario> scenarios) {
+    /// Nodes with this limit, and the largest `maxmemory` that fits into it.
+    public record Memory(long limitBytes, String maxmemoryPolicy) {}
+
+    public Group(String name, String description, SetUp setUp, List<Scenario> scenarios) {
+        this(name, description, null, setUp, scenarios);
+    }
+
     /// Starts and fills the cluster.
     public interface SetUp {
         /// @param size the share of the full size, at most 1

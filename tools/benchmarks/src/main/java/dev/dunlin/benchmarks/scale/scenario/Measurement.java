@@ -71,6 +71,11 @@ public final class Measurement {
         counts.put(name, value);
     }
 
+    /// Keeps the highest value of a count.
+    void peak(String name, long value) {
+        counts.merge(name, value, Math::max);
+    }
+
     /// Records a further client that was not served. Any thread may call this.
     void unserved(String kind, String reason) {
         counts.merge("unserved " + kind, 1L, Long::sum);

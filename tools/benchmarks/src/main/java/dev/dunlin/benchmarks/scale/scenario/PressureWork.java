@@ -1,15 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.benchmarks.scale.scenario;
 
+import dev.dunlin.benchmarks.os.SocketQueues;
 import dev.dunlin.benchmarks.scale.crowd.Crowd;
 import dev.dunlin.benchmarks.scale.crowd.Draw;
+import dev.dunlin.benchmarks.scale.crowd.DrawRules;
 import dev.dunlin.benchmarks.scale.data.Keys;
-import dev.dunlin.benchmarks.scale.data.Strings;
 import dev.dunlin.benchmarks.scale.pod.Pod;
 import dev.dunlin.benchmarks.scale.pod.Waits;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// The scenario of one seed: a crowd works during an event, and then each node with data restarts.
@@ -25,7 +31,10 @@ final class PressureWork {
     /// A migration has begun when its target has grown by this much.
     private static final long COPIED_BYTES = 4 << 20;
 
-    private static final int STEADY_KEYS = 5000;
+    private static final Duration SAMPLE_PERIOD = Duration.ofMillis(100);
+
+    /// The steady writes use one key for so much `maxmemory`.
+    private static final int BYTES_PER_STEADY_KEY = 256 << 10;
 
     private final Testbed bed;
     private final Measurement measurement;
@@ -35,10 +44,10 @@ final class PressureWork {
     private final Pod replica;
     private final Crowd crowd;
 
-    PressureWork(Testbed bed, Measurement measurement, Draw draw) {
+    PressureWork(Testbed bed, Measurement measurement, int seed) throws IOException {
         this.bed = bed;
         this.measurement = measurement;
-        this.draw = draw;
+        draw = DrawRules.draw(seed, bed.primary().number("memory", "maxmemory"));
         source = bed.primary();
         target = bed.cluster.primaries().get(1);
         replica = bed.cluster.replicas().getFirst();
@@ -46,16 +55,13 @@ final class PressureWork {
     }
 
     /// The replica is there before the data, which saves a full sync.
-    static Group.SetUp setUp(Draw draw) {
+    static Group.SetUp setUp(int seed) {
         return (sandbox, size) -> {
-            var bed = new Testbed(sandbox, Testbed.SHARDS, size, STEADY_KEYS, "");
-            bed.prepare(1);
-            long maxmemory = bed.primary().number("memory", "maxmemory");
-            long roomBytes = maxmemory * draw.fullPercent() / 100 - draw.dataBytes();
-            bed.load(
-                    draw.loads().stream().map(load -> load.scaled(size)).toList(),
-                    new Strings("k", draw.valueBytes()),
-                    draw.stringsIn((long) (roomBytes * size)));
+            Draw draw = DrawRules.draw(seed, sandbox.deployment().settings().maxmemoryBytes());
+            Files.writeString(sandbox.logs().resolve("draw.txt"), draw.describe() + "\n");
+            int steadyKeys = (int) (draw.maxmemoryBytes() / BYTES_PER_STEADY_KEY);
+            var bed = Testbed.withReplica(sandbox, size, steadyKeys);
+            bed.load(draw);
             return bed;
         };
     }
@@ -63,7 +69,15 @@ final class PressureWork {
     void run() throws IOException, InterruptedException {
         boolean migrates = draw.event() == Draw.Event.MIGRATION;
         measurement.time(bed, migrates ? Disruption.REDIRECTS : Disruption.NONE, this::press);
-        measurement.count("longest wait of a fast client in ms", crowd.longestFastMs());
+        crowd.longestRoundsMs()
+                .forEach((load, ms) -> measurement.count("longest " + load + " round in ms", ms));
+        if (crowd.refusals() > 0) {
+            measurement.count("reads refused as too large", crowd.refusals());
+        }
+        if (draw.evicts()) {
+            measurement.count("evicted keys", source.number("stats", "evicted_keys"));
+        }
+        Files.writeString(bed.sandbox.logs().resolve("info.txt"), source.ask("INFO"));
         int port = bed.cluster.owners()[Keys.FIRST_SLOT];
         Waits.retry(RECOVERY_MAX, () -> measurement.count(Figures.LOST_JOBS, crowd.settle(port)));
         if (migrates) {
@@ -95,17 +109,58 @@ final class PressureWork {
                     case LAG, RESTART -> () -> true;
                 };
         var ended = new AtomicBoolean();
+        var running = new CountDownLatch(2);
         Waits.inParallel(
-                2,
+                3,
                 task -> {
-                    if (task == 0) {
-                        runEvent();
-                        ended.set(true);
-                    } else {
-                        Waits.until("the event has begun", () -> ended.get() || begun.holds());
-                        crowd.run(source.port(), SERVICE_MAX, measurement::unserved);
+                    switch (task) {
+                        case 0 -> {
+                            runEvent();
+                            ended.set(true);
+                        }
+                        case 1 -> {
+                            Waits.until("the event has begun", () -> ended.get() || begun.holds());
+                            crowd.run(
+                                    source.port(),
+                                    SERVICE_MAX,
+                                    draw.replyBytesMax(),
+                                    measurement::unserved);
+                        }
+                        default -> sampleMemoryUntil(running);
                     }
+                    running.countDown();
                 });
+    }
+
+    /// A platform thread takes the samples, because hundreds of busy clients would delay a virtual one.
+    private void sampleMemoryUntil(CountDownLatch running)
+            throws IOException, InterruptedException {
+        var sampling =
+                new FutureTask<>(() -> {
+                    do {
+                        sampleMemory();
+                    } while (!running.await(SAMPLE_PERIOD.toMillis(), TimeUnit.MILLISECONDS));
+                    return true;
+                });
+        Thread.ofPlatform().daemon().name("memory-samples").start(sampling);
+        try {
+            sampling.get();
+        } catch (ExecutionException e) {
+            throw new IOException("cannot sample the memory: " + e.getCause(), e);
+        } finally {
+            sampling.cancel(true);
+        }
+    }
+
+    private void sampleMemory() throws IOException {
+        SocketQueues queues = SocketQueues.read();
+        for (Pod pod : bed.cluster.pods()) {
+            Pod.Memory memory = pod.memory(queues);
+            measurement.peak("peak of sockets in MB", Math.ceilDiv(memory.socketBytes(), 1 << 20));
+            measurement.peak(
+                    Figures.PEAK_WITH_SOCKETS_MB,
+                    Math.ceilDiv(memory.anonymousBytes() + memory.socketBytes(), 1 << 20));
+        }
     }
 
     private void runEvent() throws IOException, InterruptedException {

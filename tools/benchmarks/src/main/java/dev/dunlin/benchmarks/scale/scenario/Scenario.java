@@ -12,7 +12,7 @@ public record Scenario(String name, Rule rule, boolean dunlinOnly, Work work, St
         DURATION,
         /// A save, a sync or a migration: the longest wait is judged too.
         DURATION_AND_WAIT,
-        /// A seeded crowd: no popped job is lost, and errors count only if Redis serves the crowd with memory to spare.
+        /// A seeded crowd: no job is lost, and each node stays within its limit with its socket buffers.
         PRESSURE
     }
 

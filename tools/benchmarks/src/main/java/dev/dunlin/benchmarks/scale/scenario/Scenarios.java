@@ -5,7 +5,6 @@ import static dev.dunlin.benchmarks.scale.scenario.Scenario.Rule.DURATION;
 import static dev.dunlin.benchmarks.scale.scenario.Scenario.Rule.DURATION_AND_WAIT;
 import static dev.dunlin.benchmarks.scale.scenario.Scenario.Rule.NONE;
 
-import dev.dunlin.benchmarks.scale.crowd.Draw;
 import dev.dunlin.benchmarks.scale.crowd.DrawRules;
 import dev.dunlin.benchmarks.scale.data.Keys;
 import dev.dunlin.benchmarks.scale.data.LargeKey;
@@ -98,18 +97,20 @@ public final class Scenarios {
 
     /// {@return the group of one seed, whose scenario has the seed as its name} Each seed has its own data.
     public static Group pressure(int seed) {
-        Draw draw = DrawRules.draw(seed);
+        long limitBytes = DrawRules.limitBytes(seed);
         return new Group(
                 PRESSURE,
-                "runs only if named, for each of --seeds",
-                PressureWork.setUp(draw),
+                "runs only if named, for each of --seeds; shown with half of the limit as maxmemory",
+                new Group.Memory(
+                        limitBytes, DrawRules.evicts(seed) ? "volatile-lru" : "noeviction"),
+                PressureWork.setUp(seed),
                 List.of(
                         new Scenario(
                                 Integer.toString(seed),
                                 Scenario.Rule.PRESSURE,
                                 (bed, measurement) ->
-                                        new PressureWork(bed, measurement, draw).run(),
-                                draw.describe())));
+                                        new PressureWork(bed, measurement, seed).run(),
+                                DrawRules.draw(seed, limitBytes / 2).describe())));
     }
 
     /// {@return whether a group runs only if it is named, and only at the largest size}
@@ -133,7 +134,13 @@ public final class Scenarios {
                 }
             }
             if (!scenarios.isEmpty()) {
-                chosen.add(new Group(group.name(), group.description(), group.setUp(), scenarios));
+                chosen.add(
+                        new Group(
+                                group.name(),
+                                group.description(),
+                                group.memory(),
+                                group.setUp(),
+                                scenarios));
             }
         }
         if (!unknown.isEmpty()) {

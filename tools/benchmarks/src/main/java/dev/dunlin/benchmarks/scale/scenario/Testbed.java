@@ -2,7 +2,8 @@
 package dev.dunlin.benchmarks.scale.scenario;
 
 import dev.dunlin.benchmarks.scale.crowd.Crowd;
-import dev.dunlin.benchmarks.scale.crowd.Load;
+import dev.dunlin.benchmarks.scale.crowd.Draw;
+import dev.dunlin.benchmarks.scale.data.CachedStrings;
 import dev.dunlin.benchmarks.scale.data.Keys;
 import dev.dunlin.benchmarks.scale.data.Model;
 import dev.dunlin.benchmarks.scale.data.Pipeline;
@@ -26,6 +27,7 @@ public final class Testbed {
     /// The chart's default. The other two shards stay empty, and vote.
     static final int SHARDS = 3;
 
+    private static final String REWRITE_MIN = "auto-aof-rewrite-min-size";
     private static final int NODES = 60;
     private static final int STEADY_KEYS = 50_000;
     private static final int STEADY_VALUE_BYTES = 1000;
@@ -34,6 +36,11 @@ public final class Testbed {
 
     /// The rest of `maxmemory` is for the backlog and the clients, which count towards it.
     private static final double FULL_SHARE = 0.9;
+
+    private interface Readers {
+        /// @param evicts whether a string may be missing
+        Pipeline open(boolean evicts) throws IOException;
+    }
 
     final Sandbox sandbox;
     final PodCluster cluster;
@@ -47,6 +54,10 @@ public final class Testbed {
 
     private final Model steady;
     private final List<Model> dataSets = new ArrayList<>();
+
+    /// Data sets whose keys may be evicted.
+    private final List<Model> cached = new ArrayList<>();
+
     private long usedBytes;
 
     /// @param steadyKeys how many keys the steady writes use at full size
@@ -73,6 +84,17 @@ public final class Testbed {
     static Testbed small(Sandbox sandbox, double size) throws IOException, InterruptedException {
         var bed = new Testbed(sandbox, SHARDS, size, STEADY_KEYS, "");
         bed.cluster.applyDurability();
+        return bed;
+    }
+
+    /// {@return a cluster whose first shard has a replica} It starts with the others, which saves time.
+    static Testbed withReplica(Sandbox sandbox, double size, int steadyKeys)
+            throws IOException, InterruptedException {
+        var bed = new Testbed(sandbox, new PodCluster(sandbox, SHARDS, 1), size, steadyKeys, "");
+        Pod replica = bed.cluster.primaries().getLast();
+        bed.cluster.replicate(replica, bed.primary());
+        bed.awaitCaughtUp(replica);
+        bed.prepare(1);
         return bed;
     }
 
@@ -112,7 +134,7 @@ public final class Testbed {
 
     /// {@return how many keys or elements of the data set have fitted}
     public int items() {
-        return dataSets.stream().mapToInt(Model::items).sum();
+        return Stream.concat(dataSets.stream(), cached.stream()).mapToInt(Model::items).sum();
     }
 
     Pod primary() {
@@ -134,17 +156,45 @@ public final class Testbed {
         }
     }
 
-    /// Writes the data of a crowd, and then up to so many strings.
-    void load(List<Load> loads, Strings strings, int items)
-            throws IOException, InterruptedException {
-        withoutFiles(() -> {
-            crowd.add(loads, primary().port());
-            if (items > 0) {
+    /// Writes the data of a crowd, and then strings until the node is as full as drawn.
+    void load(Draw draw) throws IOException, InterruptedException {
+        withoutSnapshots(() -> {
+            crowd.add(
+                    draw.loads().stream().map(load -> load.scaled(size)).toList(),
+                    primary().port());
+            long drawnBytes = (long) (draw.maxmemoryBytes() * size * draw.fullPercent() / 100);
+            int items = draw.stringsIn(drawnBytes - primary().number("memory", "used_memory"));
+            var strings = new Strings("k", draw.valueBytes());
+            if (items > 0 && draw.evicts()) {
+                cached.add(fill(new CachedStrings(strings), items, Long.MAX_VALUE));
+            } else if (items > 0) {
                 dataSets.add(fill(strings, items, fullBytes()));
             }
         });
         usedBytes = primary().number("memory", "used_memory");
         cluster.applyDurability();
+    }
+
+    /// Fills the first shard while it only appends to its files. As after a rewrite, the next one is due when a file has doubled.
+    private void withoutSnapshots(Waits.Action filling) throws IOException, InterruptedException {
+        List<Pod> shard = Stream.concat(Stream.of(primary()), cluster.replicas().stream()).toList();
+        String rewriteBytesMin = "";
+        String savePoints = "";
+        for (Pod pod : shard) {
+            rewriteBytesMin = pod.configure(REWRITE_MIN, Long.toString(Long.MAX_VALUE));
+            savePoints = pod.configure("save", "");
+        }
+        filling.run();
+        for (Pod replica : cluster.replicas()) {
+            awaitCaughtUp(replica);
+        }
+        for (Pod pod : shard) {
+            long doubledBytes = 2 * pod.number("persistence", "aof_current_size");
+            pod.configure(
+                    REWRITE_MIN,
+                    Long.toString(Math.max(doubledBytes, Long.parseLong(rewriteBytesMin))));
+            pod.configure("save", savePoints);
+        }
     }
 
     /// Fills the first shard faster, with one rewrite at the end instead of many.
@@ -169,9 +219,13 @@ public final class Testbed {
         }
     }
 
-    /// {@return how many keys the cluster must hold}
-    long keys() {
-        return expected().stream().mapToLong(Model::keys).sum() + crowd.keys();
+    /// {@return how many keys the cluster must hold} The keys of a cache are read for that.
+    long keys() throws IOException {
+        try (var evicting = cluster.pipeline(true)) {
+            return expected().stream().mapToLong(Model::keys).sum()
+                    + crowd.keys()
+                    + Model.countEqualKeys(evicting, cached);
+        }
     }
 
     /// {@return what the cluster must hold now}
@@ -188,9 +242,8 @@ public final class Testbed {
 
     /// {@return 30 KB of SETs, and one change of the data set}
     List<Request> nextWrites() {
-        return Stream.concat(
-                        Collections.nCopies(STEADY_WRITES_PER_BATCH, steady).stream(),
-                        dataSets.stream())
+        return Stream.of(Collections.nCopies(STEADY_WRITES_PER_BATCH, steady), dataSets, cached)
+                .flatMap(List::stream)
                 .map(Model::nextChange)
                 .toList();
     }
@@ -220,7 +273,7 @@ public final class Testbed {
         Waits.until(
                 copy + " has caught up",
                 () -> {
-                    try (var pipeline = readerOf(copy)) {
+                    try (var pipeline = readerOf(copy, false)) {
                         pipeline.send(reads);
                         pipeline.finish();
                         return true;
@@ -230,33 +283,42 @@ public final class Testbed {
 
     /// Compares all data of the primaries.
     void compare() throws IOException {
-        try (var pipeline = cluster.pipeline(false)) {
-            crowd.compare(pipeline);
-            Model.compare(pipeline, expected(), crowd.keys());
-        }
+        compare(cluster::pipeline, expected(), cached, crowd);
     }
 
     /// Compares all data of a replica or a standby.
     void compareCopy(Pod copy) throws IOException, InterruptedException {
         awaitCaughtUp(copy);
-        compare(copy, expected(), crowd);
+        compare(copy, expected(), cached, crowd);
     }
 
     static void compare(Pod pod, List<Model> expected) throws IOException {
-        compare(pod, expected, new Crowd());
+        compare(pod, expected, List.of(), new Crowd());
     }
 
-    private static void compare(Pod pod, List<Model> expected, Crowd crowd) throws IOException {
-        try (var pipeline = readerOf(pod)) {
-            crowd.compare(pipeline);
-            Model.compare(pipeline, expected, crowd.keys());
+    private static void compare(Pod pod, List<Model> expected, List<Model> cached, Crowd crowd)
+            throws IOException {
+        try {
+            compare(evicts -> readerOf(pod, evicts), expected, cached, crowd);
         } catch (IOException e) {
             throw new IOException(pod + ": " + e.getMessage(), e);
         }
     }
 
-    private static Pipeline readerOf(Pod pod) throws IOException {
-        var pipeline = new Pipeline(_ -> pod.port(), false);
+    private static void compare(
+            Readers readers, List<Model> expected, List<Model> cached, Crowd crowd)
+            throws IOException {
+        try (var evicting = readers.open(true);
+                var exact = readers.open(false)) {
+            // A cache may evict further keys while they are read.
+            long cachedKeys = Model.countEqualKeys(evicting, cached);
+            crowd.compare(exact);
+            Model.compare(exact, expected, crowd.keys(), cachedKeys);
+        }
+    }
+
+    private static Pipeline readerOf(Pod pod, boolean evicts) throws IOException {
+        var pipeline = new Pipeline(_ -> pod.port(), evicts);
         if (pod.number("cluster", "cluster_enabled") == 1) {
             pipeline.send(List.of(Request.of(Keys.FIRST_SLOT, "READONLY")));
         }

@@ -9,7 +9,13 @@ import dev.dunlin.benchmarks.scale.data.Pipeline;
 import dev.dunlin.benchmarks.server.ControlClient;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.RedisServer;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 class CrowdTest {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final Load.Timing AT_ONCE = new Load.Timing(0, 0, 0, 0, 0);
+
+    private static final String REFUSAL = "OOM the reply is too large";
 
     private final List<String> errors = new CopyOnWriteArrayList<>();
     private RedisServer server;
@@ -57,7 +65,15 @@ class CrowdTest {
     @Test
     void givenEachWritingLoad_whenItsWritesAreLost_thenTheDataDiffers() throws Exception {
         for (String kind :
-                List.of("REPLACE", "TRANSACTION", "UPLOAD", "PIPELINE", "TRIM", "DOCUMENTS")) {
+                List.of(
+                        "REPLACE",
+                        "TRANSACTION",
+                        "UPLOAD",
+                        "PIPELINE",
+                        "TRIM",
+                        "DOCUMENTS",
+                        "BURST",
+                        "BATCHES")) {
             Crowd crowd = fill(Load.Kind.valueOf(kind), AT_ONCE);
             crowd.settle(server.port());
 
@@ -82,14 +98,46 @@ class CrowdTest {
     }
 
     @Test
-    void givenPoppedJobs_whenOneReachesNoWorkerOrStays_thenItIsFound() throws Exception {
-        Crowd crowd = fill(Load.Kind.POP, AT_ONCE);
-        ask("LPOP", Keys.named("pop"));
-        run(crowd, LIMIT);
-        assertThat(crowd.settle(server.port())).isOne();
+    void givenTakenJobs_whenOneReachesNoWorkerOrStays_thenItIsFound() throws Exception {
+        for (Load.Kind kind :
+                List.of(Load.Kind.POP, Load.Kind.CLAIM_SCRIPT, Load.Kind.CLAIM_MULTI)) {
+            Crowd crowd = fill(kind, AT_ONCE);
+            ask("LPOP", Keys.named(kind.label()));
+            run(crowd, LIMIT);
+            assertThat(crowd.settle(server.port())).isOne();
 
-        ask("LPUSH", Keys.named("pop"), "again");
-        assertThatThrownBy(() -> crowd.settle(server.port())).hasMessageContaining("exists twice");
+            ask("LPUSH", Keys.named(kind.label()), "again");
+            assertThatThrownBy(() -> crowd.settle(server.port()))
+                    .hasMessageContaining("exists twice");
+        }
+    }
+
+    @Test
+    void givenClaims_whenTheirRepliesAreDropped_thenTheJobsAreLost() throws Exception {
+        for (Load.Kind kind : List.of(Load.Kind.CLAIM_SCRIPT, Load.Kind.CLAIM_MULTI)) {
+            Crowd crowd = fill(kind, AT_ONCE);
+            ask("CONFIG", "SET", "client-output-buffer-limit", "normal 50kb 0 0");
+            run(crowd, LIMIT);
+
+            assertThat(errors).hasSize(2);
+            assertThat(crowd.settle(server.port())).isEqualTo(6);
+        }
+    }
+
+    @Test
+    void givenARefusedRead_whenItsReplyIsAboveTheLimit_thenOnlyThenTheClientWasServed()
+            throws Exception {
+        Crowd crowd = fill(Load.Kind.SLOW, AT_ONCE);
+        try (var refusing = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+            Thread.startVirtualThread(() -> refuseReads(refusing));
+
+            crowd.run(refusing.getLocalPort(), LIMIT, 1_000_000, (_, reason) -> errors.add(reason));
+            assertThat(errors).isEmpty();
+            assertThat(crowd.refusals()).isEqualTo(4);
+
+            crowd.run(refusing.getLocalPort(), LIMIT, 2_000_000, (_, reason) -> errors.add(reason));
+            assertThat(errors).containsExactly(REFUSAL, REFUSAL);
+        }
     }
 
     @Test
@@ -121,18 +169,40 @@ class CrowdTest {
         assertThat(errors).hasSize(2).allMatch(error -> error.startsWith("slow: "));
     }
 
+    private static void refuseReads(ServerSocket listener) {
+        while (!listener.isClosed()) {
+            try (Socket client = listener.accept();
+                    var lines =
+                            new BufferedReader(
+                                    new InputStreamReader(client.getInputStream(), UTF_8))) {
+                for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                    if (line.equals("HGETALL") || line.equals("PING")) {
+                        String reply = line.equals("PING") ? "+PONG" : "-" + REFUSAL;
+                        client.getOutputStream().write((reply + "\r\n").getBytes(UTF_8));
+                    }
+                }
+            } catch (IOException _) {
+                // The client has left, or the test has ended.
+            }
+        }
+    }
+
     private Crowd fill(Load.Kind kind, Load.Timing timing) throws IOException {
         ask("FLUSHALL");
         errors.clear();
-        // Each of the two clients uploads one string.
-        int items = kind == Load.Kind.UPLOAD ? 2 : 30;
+        // The two clients must replace all strings.
+        int items = kind.uploads() ? 2 : 30;
         var crowd = new Crowd();
         crowd.add(List.of(new Load(kind, 2, 2, 3, items, 40_000, timing)), server.port());
         return crowd;
     }
 
     private void run(Crowd crowd, Duration limit) throws IOException, InterruptedException {
-        crowd.run(server.port(), limit, (kind, reason) -> errors.add(kind + ": " + reason));
+        crowd.run(
+                server.port(),
+                limit,
+                Long.MAX_VALUE,
+                (kind, reason) -> errors.add(kind + ": " + reason));
     }
 
     private void compare(Crowd crowd) throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PodSettingsTest {
@@ -32,6 +33,7 @@ class PodSettingsTest {
         PodSettings settings = PodSettings.parse(1, RENDERED);
 
         assertThat(settings.directives()).containsExactly("maxmemory 1000", "appendonly yes");
+        assertThat(settings.with(List.of("maxmemory 7")).maxmemoryBytes()).isEqualTo(7);
         assertThat(settings.javaOptions()).containsExactly("-Xmx256m", "-XX:+UseSerialGC");
     }
 
