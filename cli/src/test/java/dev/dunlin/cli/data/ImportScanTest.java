@@ -136,7 +136,7 @@ class ImportScanTest {
                                                 .toList())));
         old.run("SET earlier 1");
         assertThat(scan(0, old.address(), "--check"))
-                .contains("a rollback cannot bring streams", "cannot --follow", "CLIENT ID");
+                .contains("a rollback cannot bring streams", "cannot --follow", "CLIENT TRACKING");
         assertThat(scan(4, old.address(), "--follow"))
                 .contains("does not announce", "--scan alone");
         target.run("SET later 1", "XADD stream 1 a 1");

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.ValueCommands;
 import dev.dunlin.formats.replication.RequestLimit;
@@ -18,11 +19,17 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// A connection to one server, in RESP2. No client library can turn its connection into that of a
+/// A connection to one server, in RESP2 unless it is switched. No client library can turn its connection into that of a
 /// replica.
+///
+/// When the passwords change, it sends AUTH between the caller's commands, and hides the reply.
 ///
 /// A reply is a [String] of one char per byte, a [List] of replies, or a [Refusal]. Nil is empty.
 ///
@@ -34,9 +41,22 @@ public final class Link implements Closeable {
     /// The next step after an OOM error.
     public static final String MORE_MEMORY = "raise maxmemory, or add shards";
 
+    private static final Logger LOG = LoggerFactory.getLogger(Link.class);
+
     private final HostPort address;
     private final Wire wire;
     private final RespClient client;
+
+    /// The numbers of the replies to the AUTHs that the caller has not sent.
+    private final Queue<Long> hiddenReplies = new ConcurrentLinkedQueue<>();
+
+    // Of the writer.
+    private Login login = Login.NONE;
+    private final LoginRules rules = new LoginRules();
+    private boolean passwordsChecked;
+
+    // Of the reader.
+    private long replies;
 
     /// @param name one that the server's certificate must have; empty for any
     Link(HostPort address, @Nullable SSLContext tls, String name, Duration silenceMax)
@@ -56,12 +76,54 @@ public final class Link implements Closeable {
         return wire;
     }
 
+    /// Tries the passwords in their order.
+    void logIn(Login as) throws IOException {
+        Object reply = "";
+        for (String password : rules.takeNew(as.passwords().get())) {
+            write(as.command(password));
+            flush();
+            reply = reply();
+            if (!(reply instanceof Refusal)) {
+                break;
+            }
+        }
+        // Any other error may mean that the server needs no password. The next command shows that.
+        if (reply instanceof Refusal refusal && refusal.text().startsWith("WRONGPASS")) {
+            throw error("the password", refusal);
+        }
+        login = as;
+    }
+
+    /// {@return whether the server has switched to RESP3} A push is then read like an array.
+    boolean switchToResp3() throws IOException {
+        client.acceptResp3();
+        if (attempt("HELLO", 3) instanceof Refusal) {
+            return false;
+        }
+        rules.onResp3();
+        return true;
+    }
+
     /// Adds a command to those that the next [#flush] sends at the latest.
     public void send(List<byte[]> command) throws IOException {
+        // Once for each flush, because all connections share the lock of the passwords.
+        if (!passwordsChecked && rules.mayLogIn()) {
+            passwordsChecked = true;
+            for (String password : rules.takeNew(login.passwords().get())) {
+                hiddenReplies.add(rules.lastReply() + 1);
+                write(login.command(password));
+            }
+        }
+        write(command);
+    }
+
+    private void write(List<byte[]> command) throws IOException {
+        rules.onCommand(new String(command.getFirst(), ISO_8859_1).toUpperCase(Locale.ROOT));
         client.send(command);
     }
 
     public void flush() throws IOException {
+        passwordsChecked = false;
         client.flush();
     }
 
@@ -167,8 +229,25 @@ public final class Link implements Closeable {
         };
     }
 
+    /// {@return the next reply or push}
     public Object reply() throws IOException {
-        skipEmptyLines();
+        while (true) {
+            boolean push = nextType() == '>';
+            Object reply = read();
+            if (push || !Long.valueOf(++replies).equals(hiddenReplies.peek())) {
+                return reply;
+            }
+            hiddenReplies.remove();
+            if (reply instanceof Refusal refusal && !NodeLogin.isNotNeeded(refusal.text())) {
+                LOG.warn(
+                        "new password refused, the connection keeps its login server={} reason=\"{}\"",
+                        address,
+                        refusal.text());
+            }
+        }
+    }
+
+    private Object read() throws IOException {
         try {
             return plain(client.read());
         } catch (MalformedReplyException _) {
@@ -176,13 +255,13 @@ public final class Link implements Closeable {
         }
     }
 
-    /// A primary sends empty lines to show that it is alive while it prepares a snapshot.
-    private void skipEmptyLines() throws IOException {
+    /// {@return the first byte of the next reply} A primary sends empty lines to show that it is alive while it prepares a snapshot.
+    private byte nextType() throws IOException {
         while (true) {
             ByteBuffer received = wire.received();
             byte next = received.get(received.position());
             if (next != '\r' && next != '\n') {
-                return;
+                return next;
             }
             received.get();
         }

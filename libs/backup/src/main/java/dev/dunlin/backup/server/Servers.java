@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.server;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
@@ -200,7 +198,7 @@ public final class Servers implements Closeable {
     private Link loggedIn(HostPort address) throws IOException {
         Link link = open(address);
         try {
-            logIn(link);
+            link.logIn(new Login(user, credentials::passwords));
             reached.set(true);
             return link;
         } catch (IOException e) {
@@ -234,24 +232,6 @@ public final class Servers implements Closeable {
                     throw e;
                 }
             }
-        }
-    }
-
-    private void logIn(Link link) throws IOException {
-        Object reply = "";
-        for (String password : credentials.passwords()) {
-            reply =
-                    link.attempt(
-                            "AUTH",
-                            user.isEmpty() ? List.of() : user.getBytes(UTF_8),
-                            password.getBytes(UTF_8));
-            if (!(reply instanceof Link.Refusal)) {
-                return;
-            }
-        }
-        // Any other error may mean that the server needs no password. The next command shows that.
-        if (reply instanceof Link.Refusal refusal && refusal.text().startsWith("WRONGPASS")) {
-            throw link.error("the password", refusal);
         }
     }
 

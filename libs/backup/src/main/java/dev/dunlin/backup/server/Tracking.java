@@ -21,6 +21,8 @@ public final class Tracking implements Closeable {
     /// After so many periods without a reply, the user is told.
     private static final int SILENT_PERIODS = 5;
 
+    private static final String CHANNEL = "__redis__:invalidate";
+
     /// Gets the announcements, on the reader's thread.
     public interface Listener {
         /// @param key one char per byte. Its database is not announced
@@ -44,13 +46,23 @@ public final class Tracking implements Closeable {
     }
 
     /// Makes the server announce all later changes on this connection.
+    ///
+    /// It prefers RESP3, because some services refuse REDIRECT, and a subscriber cannot log in again in RESP2. It subscribes in RESP3 too,
+    /// because by default a server limits only the buffers of subscribers.
     public static void subscribe(Link link) throws IOException {
-        Object id = require(link, "CLIENT ID", link.attempt("CLIENT", "ID"));
-        require(
-                link,
-                "CLIENT TRACKING",
-                link.attempt("CLIENT", "TRACKING", "ON", "REDIRECT", id, "BCAST"));
-        require(link, "SUBSCRIBE", link.attempt("SUBSCRIBE", "__redis__:invalidate"));
+        TrackingRules.requireComplete(link.address().toString(), link.info());
+        if (link.switchToResp3()) {
+            // In this order, no announcement comes before a reply.
+            require(link, "SUBSCRIBE", link.attempt("SUBSCRIBE", CHANNEL));
+            require(link, "CLIENT TRACKING", link.attempt("CLIENT", "TRACKING", "ON", "BCAST"));
+        } else {
+            Object id = require(link, "CLIENT ID", link.attempt("CLIENT", "ID"));
+            require(
+                    link,
+                    "CLIENT TRACKING",
+                    link.attempt("CLIENT", "TRACKING", "ON", "REDIRECT", id, "BCAST"));
+            require(link, "SUBSCRIBE", link.attempt("SUBSCRIBE", CHANNEL));
+        }
     }
 
     private static Object require(Link link, String command, Object reply) throws BackupException {
@@ -67,7 +79,7 @@ public final class Tracking implements Closeable {
                 "the source does not announce changed keys: " + error.getMessage(),
                 denied
                         ? "give the user the rights +client|id +client|tracking +subscribe &__redis__:invalidate"
-                        : "stop its writers, and import with --scan alone");
+                        : TrackingRules.WITHOUT_TRACKING);
     }
 
     /// {@return the subscription} It closes the link when it is closed.
@@ -148,18 +160,25 @@ public final class Tracking implements Closeable {
     private void accept(Object reply, Listener listener) throws IOException {
         switch (reply) {
             case Link.Refusal refusal -> throw link.error("PING", refusal);
-            case List<?> message
-                    when message.size() == 3 && message.getFirst().equals("message") -> {
-                if (message.getLast() instanceof List<?> keys && !keys.isEmpty()) {
-                    for (Object key : keys) {
-                        listener.changed(key.toString());
-                    }
-                } else {
-                    listener.flushed();
-                }
-            }
-            case List<?> pong when pong.size() == 2 && pong.getFirst().equals("pong") -> ponged();
+            case List<?> push when begins(push, 2, "invalidate") || begins(push, 3, "message") ->
+                    announce(push.getLast(), listener);
+            case List<?> pong when begins(pong, 2, "pong") -> ponged();
+            case String pong when pong.equals("PONG") -> ponged();
             default -> throw link.notRedis();
+        }
+    }
+
+    private static boolean begins(List<?> reply, int size, String first) {
+        return reply.size() == size && reply.getFirst().equals(first);
+    }
+
+    private static void announce(Object names, Listener listener) throws IOException {
+        if (names instanceof List<?> keys && !keys.isEmpty()) {
+            for (Object key : keys) {
+                listener.changed(key.toString());
+            }
+        } else {
+            listener.flushed();
         }
     }
 

@@ -17,10 +17,15 @@ final class ReplyReader {
 
     private final InputStream in;
     private final long lengthMax;
+    private boolean resp3;
 
     ReplyReader(InputStream in, long lengthMax) {
         this.in = in;
         this.lengthMax = Math.min(lengthMax, Integer.MAX_VALUE);
+    }
+
+    void acceptResp3() {
+        resp3 = true;
     }
 
     Reply read() throws IOException {
@@ -37,7 +42,19 @@ final class ReplyReader {
             case '-' -> new Reply.Failure(line.substring(1));
             case ':' -> new Reply.Int(number(line));
             case '$' -> bulk(line);
-            case '*' -> array(line, depth);
+            case '*' -> array(line, depth, 1);
+            default -> ofResp3(line, depth);
+        };
+    }
+
+    private Reply ofResp3(String line, int depth) throws IOException {
+        if (!resp3) {
+            throw new MalformedReplyException(line);
+        }
+        return switch (line.charAt(0)) {
+            case '_' -> new Reply.NilBulk();
+            case '>', '~' -> array(line, depth, 1);
+            case '%' -> array(line, depth, 2);
             default -> throw new MalformedReplyException(line);
         };
     }
@@ -55,7 +72,7 @@ final class ReplyReader {
         return new Reply.Bulk(bytes);
     }
 
-    private Reply array(String line, int depth) throws IOException {
+    private Reply array(String line, int depth, long itemsPerElement) throws IOException {
         int length = length(line);
         if (length == NIL) {
             return new Reply.NilArray();
@@ -64,7 +81,7 @@ final class ReplyReader {
             throw new MalformedReplyException(line);
         }
         List<Reply> items = new ArrayList<>();
-        while (items.size() < length) {
+        while (items.size() < length * itemsPerElement) {
             items.add(read(depth + 1));
         }
         return new Reply.Array(items);

@@ -77,6 +77,11 @@ public final class RespClient implements Closeable {
         out.flush();
     }
 
+    /// Also reads the nil, maps, sets and pushes of RESP3 from now on, in the forms that RESP2 has for them. The caller sends HELLO.
+    public void acceptResp3() {
+        replies.acceptResp3();
+    }
+
     /// Waits for the next reply.
     ///
     /// @throws java.io.EOFException if the server has closed the connection

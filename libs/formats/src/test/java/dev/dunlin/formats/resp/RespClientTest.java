@@ -52,6 +52,16 @@ class RespClientTest {
     }
 
     @Test
+    void givenResp3_whenRead_thenItIsMalformedUnlessItWasAccepted() throws IOException {
+        String push = ">2\r\n%1\r\n:1\r\n_\r\n~0\r\n";
+        RespClient client = receiving(push);
+        client.acceptResp3();
+
+        assertThat(client.read()).isEqualTo(receiving("*2\r\n*2\r\n:1\r\n$-1\r\n*0\r\n").read());
+        assertThatThrownBy(receiving(push)::read).isInstanceOf(MalformedReplyException.class);
+    }
+
+    @Test
     void givenBytesAfterABinaryString_whenRead_thenTheyStayInTheStream() throws IOException {
         var in = new ByteArrayInputStream("$3\r\n\r\nÿ\r\nREDIS".getBytes(ISO_8859_1));
 
