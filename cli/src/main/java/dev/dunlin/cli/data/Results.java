@@ -8,7 +8,6 @@ import dev.dunlin.backup.archive.ArchiveIndex;
 import dev.dunlin.backup.archive.ArchiveSurvey;
 import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.LoadCounts;
-import dev.dunlin.backup.load.Omissions;
 import dev.dunlin.backup.load.Verdict;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.Table;
@@ -218,9 +217,7 @@ public final class Results {
                                 "skipped",
                                 skipped,
                                 "leftOut",
-                                tally.omissions().all().stream()
-                                        .map(Omissions.Omission::text)
-                                        .toList(),
+                                tally.leftOut(),
                                 "seconds",
                                 seconds)));
         return new Result(text, document);

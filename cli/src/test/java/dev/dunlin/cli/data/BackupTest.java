@@ -244,6 +244,8 @@ class BackupTest {
         assertThat(five.clusterctl(0, "restore", place, "--dry-run"))
                 .containsOnlyOnce("function library")
                 .contains("library price differs between");
+        assertThat(five.clusterctl(0, "restore", place, "--dry-run", "-o", "json"))
+                .contains("all but one version of function libraries: price");
     }
 
     @Test

@@ -232,8 +232,9 @@ class ImportTest {
                         "MULTI",
                         "SET torn 1");
 
-        assertThat(target.clusterctl(0, "import", log))
-                .contains("ends within a command or transaction");
+        assertThat(target.clusterctl(0, "import", log, "-o", "json"))
+                .contains("ends within a command or transaction")
+                .contains("an incomplete last command or transaction: ");
 
         assertThat(target.contents()).containsOnlyKeys("session", "old", "h");
         assertThat(target.run("PEXPIRETIME session")).isEqualTo("4000000000000");

@@ -236,6 +236,7 @@ public final class FileInput implements Input {
                                     : new ByteRange(0, part.bytes());
                     if (block.markRedisJson(ofRedis) && !warnedOfJson) {
                         warnedOfJson = true;
+                        log.lose(Losses.Kind.JSON_RESULTS);
                         progress.note("warning: " + path + " " + RedisJsonMark.WARNING);
                     }
                     while (block.nextCommand()) {
@@ -262,6 +263,7 @@ public final class FileInput implements Input {
                 throw damaged(part.path(), "it ends within a command");
             }
             warned = true;
+            log.lose(Losses.Kind.LAST_COMMAND);
             progress.note(
                     "warning: "
                             + part.path()

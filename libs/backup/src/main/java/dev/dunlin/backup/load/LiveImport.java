@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -31,7 +32,13 @@ public final class LiveImport {
     private static final Duration STALL_MAX = Duration.ofMinutes(3);
 
     /// The result of a scan.
-    public record Scanned(LoadCounts counts, Verdict verdict) {}
+    public record Scanned(LoadCounts counts, Verdict verdict) {
+        /// @param ofWrites the verdict if nothing else was lost
+        static Scanned of(LoadCounts counts, Verdict ofWrites) {
+            return new Scanned(
+                    counts, counts.losses().all().isEmpty() ? ofWrites : Verdict.INEXACT);
+        }
+    }
 
     @FunctionalInterface
     private interface Endless {
@@ -66,30 +73,43 @@ public final class LiveImport {
     /// Copies the keys one by one, from a source that forbids replication.
     public Scanned scan() throws IOException {
         requireApart(load.target());
+        var coverage = new ScanCoverage(source, progress);
         try (var open = new Resources()) {
             SourceScan scan = SourceScan.download(source, scratch, open, progress);
-            progress.note(ScanRules.explain(scan.verdict(), scan.server()));
-            return new Scanned(load.run(scan.inputs(), approval), scan.verdict());
+            Load.Checked data = load.check(load.target(), scan.inputs(), approval);
+            progress.note(
+                    coverage.check(data.trial())
+                            .map(gap ->
+                                    "warning: the copy is incomplete: "
+                                            + gap.getMessage()
+                                            + "; "
+                                            + gap.next())
+                            .orElse(ScanRules.explain(scan.verdict(), scan.server())));
+            return Scanned.of(load.run(data), scan.verdict());
         }
     }
 
-    /// Same, and copies changed keys again until `end` is due. Throws unless the result is exact.
+    /// Same, and copies changed keys again until `end` is due. Throws unless the target has every write.
     public Scanned scanAndFollow(Cutover end) throws IOException {
         Target target = load.target();
         requireApart(target);
+        var coverage = new ScanCoverage(source, progress);
         Pass pass;
         Verdict verdict;
         try (Servers impatient = source.impatient();
                 var shards = new ShardFollowers(impatient, scratch, progress);
                 var copied = new KeySet(scratch)) {
             List<Input> inputs = ScanFollow.download(shards, progress);
-            pass = load.prepareForCopies(load.check(target, inputs, approval).approved());
+            Load.Checked data = load.checkToFollow(target, inputs, approval);
+            Optional<BackupException> gap = coverage.check(data.trial());
+            if (gap.isPresent()) {
+                throw gap.orElseThrow();
+            }
+            // TTLs need no hold, because each copy of a key is whole.
+            pass = load.prepare(data.approved());
             verdict = new ScanFollow(shards, copied, load, pass, progress).run(inputs, end);
         }
-        if (pass.tally().inexactStreams().sum() > 0) {
-            progress.note(Load.INEXACT_STREAMS);
-        }
-        return new Scanned(conclude(pass, verdict), verdict);
+        return Scanned.of(conclude(pass, verdict), verdict);
     }
 
     /// Copies the data, and then all writes until `end` is due.
@@ -117,7 +137,7 @@ public final class LiveImport {
                                     start(threads, () -> input.receiveWrites(source, progress));
                                     start(threads, input::acknowledge);
                                 });
-                Pass trial = load.check(target, inputs, approval).approved();
+                Pass trial = load.checkToFollow(target, inputs, approval).approved();
                 pause(Duration.ZERO);
                 pass = load.prepareForLog(trial, expiry);
                 expiry.advance(began);
@@ -138,6 +158,11 @@ public final class LiveImport {
 
     private LoadCounts conclude(Pass pass, Verdict verdict) throws IOException {
         load.confirm(pass);
+        // The warnings of the check may be hours old, and later copies can add to them.
+        pass.tally()
+                .losses()
+                .all()
+                .forEach(loss -> progress.note("warning: the copy lacks " + loss));
         if (verdict == Verdict.EXACT) {
             progress.note("the target has every write up to now: clients can switch now");
         }

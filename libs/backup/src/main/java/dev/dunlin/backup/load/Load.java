@@ -2,6 +2,7 @@
 package dev.dunlin.backup.load;
 
 import dev.dunlin.backup.configuration.StoredLibraries;
+import dev.dunlin.backup.load.MemoryCheck.Purpose;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
@@ -77,7 +78,11 @@ public final class Load {
 
     /// Imports the inputs, in view of the target's clients. {@return what was written, or would be in a dry run}
     public LoadCounts run(List<? extends Input> inputs, Approval approval) throws IOException {
-        Checked data = check(target(), inputs, approval);
+        return run(check(target(), inputs, approval));
+    }
+
+    /// Same, for inputs that have passed the check.
+    LoadCounts run(Checked data) throws IOException {
         Pass trial = data.trial();
         // Nobody is asked if no key is missing, so one that is deleted meanwhile must not return.
         boolean addsNothing =
@@ -91,7 +96,7 @@ public final class Load {
                     trial.tally().commands().sum() > 0
                             ? prepareForLog(data.approved(), expiry)
                             : prepare(data.approved());
-            write(pass, inputs);
+            write(pass, data);
             expiry.requireUnbroken();
             confirm(pass);
             releaseTimes(pass);
@@ -173,12 +178,12 @@ public final class Load {
             if (!log.isEmpty()) {
                 requireOwnReplay(target, hidden);
             }
-            return check(target, needed, log, true, approval);
+            return check(target, needed, log, Purpose.RESTORE, approval);
         } catch (NeedsStaging e) {
             progress.note("the log is replayed in a temporary node, because " + e.getMessage());
             List<Input> result =
                     List.of(staging.of(backup, log, target.taken(SlotSet.ALL), options.keys()));
-            return check(target, result, List.of(), true, approval);
+            return check(target, result, List.of(), Purpose.RESTORE, approval);
         }
     }
 
@@ -269,14 +274,21 @@ public final class Load {
     Checked check(Target target, List<? extends Input> inputs, Approval approval)
             throws IOException {
         Hold.requireNone(target, SlotSet.EMPTY);
-        return check(target, inputs, List.of(), false, approval);
+        return check(target, inputs, List.of(), Purpose.COPY, approval);
+    }
+
+    /// Same, if the later writes of the source are copied too.
+    Checked checkToFollow(Target target, List<? extends Input> inputs, Approval approval)
+            throws IOException {
+        Hold.requireNone(target, SlotSet.EMPTY);
+        return check(target, inputs, List.of(), Purpose.COPY_WITH_WRITES, approval);
     }
 
     private Checked check(
             Target target,
             List<? extends Input> inputs,
             List<? extends Input> log,
-            boolean restores,
+            Purpose purpose,
             Approval approval)
             throws IOException {
         List<Input> all = Stream.<Input>concat(inputs.stream(), log.stream()).toList();
@@ -294,7 +306,8 @@ public final class Load {
                                 repair ->
                                         progress.note(
                                                 "warning: a value is repaired: "
-                                                        + repair.message())));
+                                                        + repair.message()),
+                                new Losses()));
         var phase = begin("checking", all);
         var sample = new KeySample(KeySample.KEYS_MAX);
         List<DryRunOutput> dryRuns =
@@ -313,9 +326,8 @@ public final class Load {
                             return dryRun;
                         });
         trial.tally().omissions().all().forEach(omission -> warnOfOmission(omission.text()));
-        long inexact = trial.tally().inexactStreams().sum();
-        if (inexact > 0) {
-            progress.note(INEXACT_STREAMS + "; this may affect " + inexact + " of them");
+        if (trial.tally().losses().has(Losses.Kind.PENDING_ENTRIES)) {
+            progress.note(INEXACT_STREAMS);
         }
         List<SlotSet> slots = dryRuns.stream().map(DryRunOutput::slots).toList();
         for (int i = 0; i < inputs.size(); i++) {
@@ -334,11 +346,17 @@ public final class Load {
                 }
             }
         }
-        LoadedLibraries.conflicts(
+        LoadedLibraries.conflictsByName(
                         inputs.stream().map(Input::name).toList(),
                         dryRuns.stream().map(DryRunOutput::libraries).toList())
-                .forEach(progress::note);
-        var memory = new MemoryCheck(target, options, restores, progress);
+                .forEach((library, warning) -> {
+                    trial.tally().losses().add(Losses.Kind.LIBRARY_VERSIONS, library);
+                    progress.note(warning);
+                });
+        boolean hasLog = purpose == Purpose.COPY && trial.tally().commands().sum() > 0;
+        var memory =
+                new MemoryCheck(
+                        target, options, hasLog ? Purpose.COPY_WITH_WRITES : purpose, progress);
         fullCache = memory.run(dryRuns);
         overfills = memory.overfills();
         KeyChanges changes =
@@ -354,17 +372,10 @@ public final class Load {
 
     /// Makes the target ready to be written to. Its state is read again, because the check may have
     /// taken long.
-    private Pass prepare(Pass trial) throws IOException {
+    Pass prepare(Pass trial) throws IOException {
         Target target = withRoom(target());
         state = State.PARTIAL;
         return begin(trial, target, Pass.Log.NONE, null);
-    }
-
-    /// Same as [#prepare], for keys that are copied again when they change. Their TTLs need no hold, because each copy is whole.
-    Pass prepareForCopies(Pass trial) throws IOException {
-        // An evicted key would not be copied again.
-        fullCache = false;
-        return prepare(trial);
     }
 
     /// Same as [#prepare], for a log that clients may watch. No key may expire before that log says so.
@@ -429,11 +440,12 @@ public final class Load {
                 trial.alone(),
                 log,
                 times,
-                new LoadCounts(what -> {
-                    if (!trial.tally().omissions().has(what)) {
-                        warnOfOmission(what);
-                    }
-                }));
+                trial.tally()
+                        .forWriting(what -> {
+                            if (!trial.tally().omissions().has(what)) {
+                                warnOfOmission(what);
+                            }
+                        }));
     }
 
     /// Throws if the target may have lost what it has acknowledged.
@@ -470,8 +482,13 @@ public final class Load {
                     "raise maxmemory, or add shards");
         }
         if (evicted > 0) {
-            progress.note("warning: " + evicted + " keys were evicted to make room");
+            noteEvicted(pass, evicted);
         }
+    }
+
+    void noteEvicted(Pass pass, long keys) {
+        pass.tally().losses().add(Losses.Kind.EVICTED_KEYS, Long.toString(keys));
+        progress.note("warning: " + keys + " keys were evicted to make room");
     }
 
     void releaseTimes(Pass pass) throws IOException {

@@ -2,11 +2,14 @@
 package dev.dunlin.backup.load;
 
 import dev.dunlin.formats.rdb.Repair;
+import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// What a restore or an import has read.
 ///
+/// @param entries the keys that snapshots have in the chosen databases, whatever becomes of them
 /// @param keys of snapshots, without those that were left out
 /// @param commands of append-only files and running servers
 /// @param ofClients those commands that no expiry can have caused
@@ -14,10 +17,10 @@ import java.util.function.Consumer;
 /// @param expired keys that were left out because they had expired
 /// @param skipped keys and commands that the options leave out
 /// @param kept keys that were left out because the target has them
-/// @param inexactStreams streams that were rebuilt by commands, and may lack pending entries
 /// @param onRepair gets the values of snapshots that are repaired
 /// @param crossSlot commands and transactions with keys in several slots
 public record LoadCounts(
+        LongAdder entries,
         LongAdder keys,
         LongAdder commands,
         LongAdder ofClients,
@@ -25,16 +28,16 @@ public record LoadCounts(
         LongAdder expired,
         LongAdder skipped,
         LongAdder kept,
-        LongAdder inexactStreams,
         Consumer<Repair> onRepair,
         LongAdder crossSlot,
-        Omissions omissions) {
-    /// @param onOmission gets each kind of omission when it first occurs
-    LoadCounts(Consumer<String> onOmission) {
-        this(onOmission, _ -> {});
+        Omissions omissions,
+        Losses losses) {
+    LoadCounts() {
+        this(_ -> {}, _ -> {}, new Losses());
     }
 
-    LoadCounts(Consumer<String> onOmission, Consumer<Repair> onRepair) {
+    /// @param onOmission gets each kind of omission when it first occurs
+    LoadCounts(Consumer<String> onOmission, Consumer<Repair> onRepair, Losses losses) {
         this(
                 new LongAdder(),
                 new LongAdder(),
@@ -46,7 +49,21 @@ public record LoadCounts(
                 new LongAdder(),
                 onRepair,
                 new LongAdder(),
-                new Omissions(onOmission));
+                new Omissions(onOmission),
+                losses);
+    }
+
+    /// {@return counts for the writing that follows this check} They share its losses.
+    LoadCounts forWriting(Consumer<String> onOmission) {
+        return new LoadCounts(onOmission, _ -> {}, losses);
+    }
+
+    /// {@return all that was not copied exactly}
+    public List<String> leftOut() {
+        return Stream.concat(
+                        omissions.all().stream().map(Omissions.Omission::text),
+                        losses.all().stream())
+                .toList();
     }
 
     /// A key that was counted as written has turned out to exist.

@@ -110,6 +110,12 @@ final class LoadedLibraries {
     /// @param inputs their names
     /// @param libraries those of each input, in the same order
     static Collection<String> conflicts(List<String> inputs, List<LoadedLibraries> libraries) {
+        return conflictsByName(inputs, libraries).values();
+    }
+
+    /// Same, by the name of the library.
+    static Map<String, String> conflictsByName(
+            List<String> inputs, List<LoadedLibraries> libraries) {
         Map<String, Integer> firstInput = new HashMap<>();
         Map<String, String> warnings = new TreeMap<>();
         for (int i = 0; i < inputs.size(); i++) {
@@ -130,6 +136,6 @@ final class LoadedLibraries {
                 }
             }
         }
-        return warnings.values();
+        return warnings;
     }
 }

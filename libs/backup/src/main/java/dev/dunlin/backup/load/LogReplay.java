@@ -60,6 +60,11 @@ public final class LogReplay {
         database = pass.database(ofSource);
     }
 
+    /// Says that the result of this input may differ from that on its source.
+    void lose(Losses.Kind kind) {
+        pass.tally().losses().add(kind, input.name());
+    }
+
     /// Says that Valkey has written the log.
     void ofValkey() {
         ofValkey = true;

@@ -24,15 +24,27 @@ final class MemoryCheck {
     /// With [Probes#OVERFILL], a node takes this part of its limit in addition.
     private static final int OVERFILL_PART = 16;
 
+    private static final String NO_EVICTION =
+            "the target must not evict keys while later writes are copied, so raise maxmemory until the switch, or import only a snapshot or a scan";
+
+    /// What the load is for.
+    enum Purpose {
+        /// The data is that of a backup, which may be of a node that was full.
+        RESTORE,
+        /// Only snapshots are imported.
+        COPY,
+        /// Later writes are imported too. An evicted key would not be copied again, and a logged command on it would leave a wrong value.
+        COPY_WITH_WRITES
+    }
+
     private final Target target;
     private final LoadOptions options;
     private final Progress progress;
-    private final boolean restores;
+    private final Purpose purpose;
     private boolean overfills;
 
-    /// @param restores whether the data is that of a backup, which may be of a node that was full
-    MemoryCheck(Target target, LoadOptions options, boolean restores, Progress progress) {
-        this.restores = restores;
+    MemoryCheck(Target target, LoadOptions options, Purpose purpose, Progress progress) {
+        this.purpose = purpose;
         this.target = target;
         this.options = options;
         this.progress = progress;
@@ -83,7 +95,7 @@ final class MemoryCheck {
                         && snapshotBytes - memory.limitBytes()
                                 <= memory.limitBytes() / CACHE_EXCESS_PART;
         boolean fullNode =
-                restores
+                purpose == Purpose.RESTORE
                         && !merge
                         && NodeMemory.isTight(most, memory.limitBytes())
                         && likely - memory.limitBytes() <= memory.limitBytes() / OVERFILL_PART
@@ -92,7 +104,10 @@ final class MemoryCheck {
                         && (target.isWhole() || target.keys(shard) == info.keys())
                         && Probes.mayOverfill(target);
         overfills |= fullNode;
-        if (fullCache) {
+        if (fullCache && purpose == Purpose.COPY_WITH_WRITES) {
+            fullCache = false;
+            compare(shard.address().toString(), likely, most, memory.limitBytes(), NO_EVICTION);
+        } else if (fullCache) {
             progress.note(
                     "warning: "
                             + shard.address()
@@ -103,13 +118,18 @@ final class MemoryCheck {
                             + shard.address()
                             + " will be full, and may refuse writes until you delete keys or raise maxmemory");
         } else {
-            compare(shard.address().toString(), likely, most, memory.limitBytes());
+            compare(
+                    shard.address().toString(),
+                    likely,
+                    most,
+                    memory.limitBytes(),
+                    Link.MORE_MEMORY);
         }
         for (HostPort replica :
                 target.isCluster() ? target.servers().replicas(shard) : List.<HostPort>of()) {
             long limit = limitOf(replica);
             if (limit < memory.limitBytes()) {
-                compare("the replica " + replica, likely, most, limit);
+                compare("the replica " + replica, likely, most, limit, Link.MORE_MEMORY);
             }
         }
         return fullCache;
@@ -135,7 +155,8 @@ final class MemoryCheck {
         }
     }
 
-    private void compare(String node, long likely, long most, long limit) throws BackupException {
+    private void compare(String node, long likely, long most, long limit, String remedy)
+            throws BackupException {
         boolean fits =
                 NodeMemory.fits(likely, limit)
                         || (!options.merges()
@@ -145,7 +166,7 @@ final class MemoryCheck {
             throw new BackupException(
                     BackupException.Kind.PRECONDITION,
                     "not enough memory: " + NodeMemory.comparison(node, likely, limit),
-                    "raise maxmemory, or add shards; if the estimate is too high, --skip-memory-check tries anyway");
+                    remedy + "; if the estimate is too high, --skip-memory-check tries anyway");
         }
         if (NodeMemory.isTight(most, limit)) {
             progress.note(

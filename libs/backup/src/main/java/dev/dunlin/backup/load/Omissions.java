@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// What a load leaves out, by kind. Everything that does not reach the target is added here, so the user hears of all of it.
+/// What a load leaves out because the target cannot store it, by kind. All other differences are [Losses].
 ///
 /// Thread: any.
 public final class Omissions {

@@ -55,6 +55,7 @@ public final class Replay {
 
     private final KeyWriter keys;
 
+    private byte[] presentKey = {};
     private String history = "";
     private long offset = -1;
 
@@ -76,7 +77,16 @@ public final class Replay {
                         pass.target()::hasCommand,
                         pass.target()::requestLimit,
                         WHOLE_STREAM_BYTES_MAX,
-                        pass.tally().inexactStreams()::increment);
+                        () -> lose(Losses.Kind.PENDING_ENTRIES, presentKey));
+    }
+
+    private void lose(Losses.Kind kind, byte[] key) {
+        pass.tally().losses().add(kind, CommandText.escaped(key, KeyCount.NAME_BYTES_MAX));
+    }
+
+    /// Takes what was lost on the way into the input.
+    void inherit(Losses earlier) {
+        pass.tally().losses().addAll(earlier);
     }
 
     public LogReplay log() {
@@ -106,7 +116,10 @@ public final class Replay {
                         RdbSource.of(whole, bytes),
                         new RdbLimits(
                                 RdbLimits.STRING_BYTES_MAX, Integer.MAX_VALUE, verify, newer));
-        reader.onRepair(pass.tally().onRepair());
+        reader.onRepair(repair -> {
+            lose(Losses.Kind.REPAIRS, repair.key());
+            pass.tally().onRepair().accept(repair);
+        });
         reader.keepPayloads(ValueRebuild.PAYLOAD_BYTES_MAX);
         while (true) {
             switch (reader.next()) {
@@ -151,6 +164,10 @@ public final class Replay {
         int slot = Slot.ofKey(key);
         int database = pass.database(entry.db());
         boolean expires = entry.expireAtMs() != RdbRecord.Entry.NEVER;
+        presentKey = key;
+        if (database != Pass.LEFT_OUT) {
+            pass.tally().entries().increment();
+        }
         if (!input.slots().contains(slot) || !pass.target().takesKeys(slot)) {
             return;
         }
@@ -262,6 +279,7 @@ public final class Replay {
         List<byte[]> words = ValueCommands.arrays(command);
         if (name.equals("HPEXPIREAT")
                 && Long.parseLong(CommandText.word(words, 2)) > FIELD_TIME_MAX_MS) {
+            lose(Losses.Kind.LATE_FIELD_TTLS, presentKey);
             words.set(2, Long.toString(FIELD_TIME_MAX_MS).getBytes(US_ASCII));
         }
         keys.send(pass.timed(words));

@@ -155,7 +155,7 @@ public final class SlotLoad {
                         trial.alone(),
                         trial.log(),
                         null,
-                        new LoadCounts(_ -> {}));
+                        trial.tally().forWriting(_ -> {}));
         target.clear();
         load.write(pass, data);
         if (!servers.withRetries(progress, this::owners).equals(shards)) {
@@ -166,7 +166,7 @@ public final class SlotLoad {
         }
         long evicted = Load.evicted(target) - evictedBefore;
         if (evicted > 0) {
-            progress.note("warning: " + evicted + " keys were evicted to make room");
+            load.noteEvicted(pass, evicted);
         } else {
             noteOrigins(shards, !log.isEmpty());
         }

@@ -101,6 +101,7 @@ final class StagedInput implements Input, Closeable {
             }
             phase.addBytes(bytes() / parts.size());
         }
+        replay.inherit(pass.tally().losses());
     }
 
     /// Replays each part once, and only counts its keys.

@@ -78,7 +78,7 @@ public final class Staging {
                         inputs.size() == 1 || !log.isEmpty(),
                         Pass.Log.HIDDEN,
                         null,
-                        new LoadCounts(_ -> {}));
+                        new LoadCounts());
         List<Input> all = Stream.<Input>concat(inputs.stream(), log.stream()).toList();
         var groups = new SlotGroups(node, keys);
         var phase =

@@ -67,7 +67,7 @@ public final class Survey {
                         true,
                         true,
                         newerVersions);
-        this.pass = new Pass(target, options, true, Pass.Log.NONE, null, new LoadCounts(_ -> {}));
+        this.pass = new Pass(target, options, true, Pass.Log.NONE, null, new LoadCounts());
     }
 
     /// Reads files to their end, or to the first thing that cannot be read.
@@ -97,10 +97,15 @@ public final class Survey {
             }
         }
         try (var open = new Resources()) {
-            read(
-                    scan
-                            ? SourceScan.download(source, scratch, open, progress).inputs()
-                            : ServerInput.download(source, scratch, open, progress));
+            if (scan) {
+                var coverage = new ScanCoverage(source, progress);
+                read(SourceScan.download(source, scratch, open, progress).inputs());
+                if (complete) {
+                    coverage.check(pass).ifPresent(this::note);
+                }
+            } else {
+                read(ServerInput.download(source, scratch, open, progress));
+            }
         } catch (BackupException e) {
             note(e);
         }

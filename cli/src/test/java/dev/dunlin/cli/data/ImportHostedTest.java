@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.backup.run.Resources;
+import dev.dunlin.testkit.Judge;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.SystemTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Imports from a real Redis, mostly through a proxy that has the limits of a hosted service.
+@SuppressWarnings("NullAway.Init")
+@SystemTest
+class ImportHostedTest {
+    @TempDir static Path shared;
+    @AutoClose static TestServers source;
+    @AutoClose static TestServers target;
+    @AutoClose final Resources open = new Resources();
+    @TempDir Path temp;
+
+    @BeforeAll
+    static void start() throws Exception {
+        source = TestServers.of(shared, Judge.REDIS_8_8);
+        target = TestServers.ofOneShard(shared);
+    }
+
+    @BeforeEach
+    void empty() throws IOException {
+        source.empty();
+        target.empty();
+        target.run("CONFIG SET maxmemory 0");
+    }
+
+    private static String scan(int status, String from, Object... options) {
+        return target.clusterctl(
+                status, "import", "--scan", "--from", from, Programs.words(options));
+    }
+
+    private Background follow(ServiceProxy proxy, Object... options) throws IOException {
+        return open.add(
+                        target.start(
+                                "import", "--scan", "--follow", "--from", proxy.address(), options))
+                .awaitOutput("in sync");
+    }
+
+    @Test
+    void givenAServiceWithoutRedirectWhoseTokensExpire_whenFollowed_thenOneScanIsEnough()
+            throws Exception {
+        source.run("ACL SETUSER mover on >first >second ~* &* +@all", "MSET a 1 b 2");
+        ServiceProxy proxy =
+                open.add(
+                        ServiceProxy.refusing(
+                                source.port(0),
+                                command ->
+                                        command.contains("REDIRECT")
+                                                || command.equals(List.of("CLIENT", "ID"))));
+        Path token = Files.writeString(temp.resolve("token"), "first");
+        Background importer = follow(proxy, "--from-user", "mover", "--from-password-file", token);
+        assertThat(source.run("CLIENT LIST TYPE pubsub"))
+                .as("the buffer limit of subscribers applies")
+                .contains("user=mover");
+
+        Files.writeString(token, "second");
+        importer.await(
+                "the connections that are in use have the new token",
+                () -> proxy.latestCommandsAreOf("second"));
+        proxy.expire("first");
+        source.run("ACL SETUSER mover <first", "SET c 3", "DEL a");
+
+        assertThat(importer.stop()).contains("clients can switch now").doesNotContain("again");
+        assertThat(target.contents()).containsOnlyKeys("b", "c");
+    }
+
+    @Test
+    void givenAServiceWithoutResp3_whenFollowed_thenChangesAndFlushesArrive() throws Exception {
+        source.run("MSET a 1 b 2");
+        Background importer =
+                follow(
+                        open.add(
+                                ServiceProxy.refusing(
+                                        source.port(0), command -> command.contains("HELLO"))));
+
+        source.run("FLUSHALL");
+        importer.await("the copies are gone", () -> target.contents().isEmpty());
+        source.run("SET c 3");
+
+        assertThat(importer.stop()).contains("clients can switch now");
+        assertThat(target.contents()).containsOnlyKeys("c");
+    }
+
+    @Test
+    void givenAProxyThatScansOneOfTwoShards_whenImported_thenNoCommandCallsThatExact()
+            throws Exception {
+        source.run("DEBUG POPULATE 1000");
+        target.run("SET precious 1");
+        String proxy =
+                open.add(new ServiceProxy(source.port(0), ImportHostedTest::withHalfOfTheKeys))
+                        .address();
+
+        assertThat(scan(4, proxy, "--until-quiet", 1, "--flush", "--yes"))
+                .contains("500 of its 1000 keys", "nothing was changed");
+        assertThat(target.contents()).containsOnlyKeys("precious");
+        assertThat(scan(5, proxy, "--check")).contains("500 of its 1000 keys");
+        assertThat(scan(0, proxy, "--flush", "--yes", "-o", "json"))
+                .contains("\"inexact\"", "keys that SCAN does not return: ")
+                .doesNotContain("counted no write");
+    }
+
+    private static List<String> withHalfOfTheKeys(List<String> command) {
+        return command.getFirst().equals("SCAN")
+                ? Stream.concat(command.stream(), Stream.of("MATCH", "*[0-4]")).toList()
+                : command;
+    }
+
+    @Test
+    void givenAServiceThatHidesItsFunctions_whenItHasOne_thenJsonNamesTheLoss() throws Exception {
+        String proxy =
+                open.add(
+                                ServiceProxy.refusing(
+                                        source.port(0), command -> command.contains("FUNCTION")))
+                        .address();
+        assertThat(scan(0, proxy, "-o", "json")).contains("\"exact\"");
+
+        source.call(
+                "FUNCTION", "LOAD", "#!lua name=l\nredis.register_function('f', function() end)");
+
+        assertThat(scan(0, proxy, "-o", "json"))
+                .contains("\"inexact\"", "functions that FUNCTION DUMP does not return: " + proxy);
+    }
+
+    @Test
+    void givenALargeTrimmedStream_whenFollowed_thenJsonNamesItAndIsNotExact() throws Exception {
+        source.call(
+                "EVAL",
+                "for i = 1, 100 do redis.call('XADD', 'orders', i, 'f', string.rep('x', 200000)) end",
+                0);
+        source.run(
+                "XGROUP CREATE orders g 0",
+                "XREADGROUP GROUP g c COUNT 2 STREAMS orders >",
+                "XTRIM orders MAXLEN 99");
+
+        assertThat(scan(0, source.address(), "--until-quiet", 1, "-o", "json"))
+                .contains("\"inexact\"")
+                .containsPattern("(?s)\"leftOut\".*pending entries.*orders");
+    }
+
+    @Test
+    void givenACacheThatWouldBeFull_whenFollowed_thenItIsRefusedBeforeTheFlush() throws Exception {
+        source.run("DEBUG POPULATE 2000 key 8000");
+        target.run("SET precious 1", "CONFIG SET maxmemory 16mb maxmemory-policy allkeys-lru");
+        assertThat(scan(0, source.address(), "--flush", "--dry-run")).contains("a full cache");
+
+        for (List<String> method : List.of(List.of("--scan"), List.<String>of())) {
+            assertThat(
+                            target.clusterctl(
+                                    4,
+                                    "import",
+                                    method,
+                                    "--from",
+                                    source.address(),
+                                    "--until-quiet",
+                                    1,
+                                    "--flush",
+                                    "--yes"))
+                    .contains("must not evict", "nothing was changed");
+        }
+        assertThat(target.contents()).containsOnlyKeys("precious");
+    }
+}
