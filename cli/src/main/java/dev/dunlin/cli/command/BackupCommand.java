@@ -4,27 +4,33 @@ package dev.dunlin.cli.command;
 import dev.dunlin.backup.Backup;
 import dev.dunlin.backup.BackupReport;
 import dev.dunlin.backup.Catalog;
-import dev.dunlin.backup.RestartLosses;
-import dev.dunlin.backup.Retention;
+import dev.dunlin.backup.NodeIncidents;
+import dev.dunlin.backup.Pruner;
 import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.archive.ArchiveIndex;
 import dev.dunlin.backup.archive.ArchiveLog;
 import dev.dunlin.backup.archive.ArchiveSurvey;
+import dev.dunlin.backup.retention.ListedBackup;
+import dev.dunlin.backup.retention.Retention;
+import dev.dunlin.backup.retention.RetentionPlan;
 import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.command.options.EncryptionOptions;
 import dev.dunlin.cli.command.options.PlaceOptions;
+import dev.dunlin.cli.command.options.RetentionOptions;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.command.transfer.DataOptions;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.data.Results;
+import dev.dunlin.cli.data.RetentionView;
 import java.io.IOException;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -51,6 +57,7 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  clusterctl backup backups --keep 7   a new one, and at most six older ones",
+            "  clusterctl backup backups --keep-daily 7 --keep-weekly 4 --dry-run",
             "  clusterctl backup backups --list",
             "  clusterctl backup backups --partial  what is left of a cluster that is down",
             "  clusterctl backup s3://bucket/shop --seed 10.0.0.5:6379"
@@ -62,17 +69,18 @@ final class BackupCommand implements Callable<Integer> {
 
     @Mixin EncryptionOptions encryption = new EncryptionOptions();
 
-    @Option(
-            names = "--keep",
-            paramLabel = "N",
-            description = "Then delete all but the newest N backups. Default: delete none.")
-    int keep;
+    @Mixin RetentionOptions keep = new RetentionOptions();
 
     @Option(
-            names = "--keep-days",
-            paramLabel = "N",
-            description = "Then delete backups older than N days, unless --keep keeps them.")
-    int keepDays;
+            names = "--dry-run",
+            description = "Only show which backups would stay after a new one, and why.")
+    boolean dryRun;
+
+    @Option(
+            names = "--release",
+            paramLabel = "NAME",
+            description = "Only end the hold of this backup, so that the next run may delete it.")
+    @Nullable String release;
 
     @Option(
             names = "--partial",
@@ -82,7 +90,8 @@ final class BackupCommand implements Callable<Integer> {
 
     @Option(
             names = "--list",
-            description = "Only list the backups in PLACE, and the restore points of its archive.")
+            description =
+                    "Only list the backups in PLACE, their holds, and the restore points of its archive.")
     boolean list;
 
     @Option(
@@ -100,31 +109,56 @@ final class BackupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (keep < 0 || keepDays < 0) {
+        boolean prunes = keep.retention().isPresent();
+        if (Stream.of(list, verify, release != null, prunes).filter(given -> given).count() > 1) {
             throw CliException.usage(
-                    "--keep and --keep-days cannot be negative",
-                    "clusterctl backup PLACE --keep 7");
-        }
-        if ((list && verify) || ((list || verify) && prunes())) {
-            throw CliException.usage(
-                    "--list, --verify and --keep are mutually exclusive",
+                    "--list, --verify, --release and --keep are mutually exclusive",
                     "clusterctl backup --help");
+        }
+        if (dryRun && !prunes) {
+            throw CliException.usage(
+                    "--dry-run needs one of the --keep options",
+                    "clusterctl backup PLACE --keep 7 --dry-run");
         }
         return new DataRun(session.terminal()).run(cluster.output, this::work);
     }
 
-    private boolean prunes() {
-        return keep > 0 || keepDays > 0;
-    }
-
     private Results.Result work(DataRun run) throws IOException {
         if (list) {
-            Store store = store(run);
-            return Results.withArchive(
-                    Results.list(new Catalog(store).states()),
-                    new ArchiveLog(store).index(run.progress()).map(ArchiveIndex::restorable));
+            return list(run);
+        }
+        if (release != null) {
+            new Pruner(store(run), run.progress()).release(release);
+            return Results.line(
+                    "BackupRelease", "Released " + release + ": the next run may delete it");
+        }
+        if (dryRun) {
+            return preview(run);
         }
         return verify ? verify(run) : make(run);
+    }
+
+    private Results.Result list(DataRun run) throws IOException {
+        Store store = store(run);
+        var states = new Catalog(store).states();
+        return Results.withArchive(
+                RetentionView.withHolds(
+                        Results.list(states), new Pruner(store, run.progress()).ledgers(states)),
+                new ArchiveLog(store).index(run.progress()).map(ArchiveIndex::restorable));
+    }
+
+    private Results.Result preview(DataRun run) throws IOException {
+        Store store = store(run);
+        requireNoArchive(store);
+        Servers servers = cluster.servers(session, run);
+        ListedBackup planned = Backup.planned(servers, partial, run.progress());
+        NodeIncidents incidents = NodeIncidents.read(servers);
+        RetentionPlan plan =
+                new Pruner(store, run.progress())
+                        .preview(keep.retention().orElseThrow(), planned, incidents.report());
+        List<String> warnings = new ArrayList<>(warn(run, incidents.warnings()));
+        warnings.addAll(warn(run, RetentionView.warnings(plan)));
+        return RetentionView.preview(plan, planned.name(), warnings);
     }
 
     private Results.Result verify(DataRun run) throws IOException {
@@ -160,12 +194,8 @@ final class BackupCommand implements Callable<Integer> {
         try {
             store = store(run);
             run.stateNow(() -> "no backup was made, and none was deleted");
-            if (prunes() && new ArchiveLog(store).newest() >= 0) {
-                throw new BackupException(
-                        BackupException.Kind.USAGE,
-                        store.address("")
-                                + " has an archive, whose base backups --keep would delete",
-                        "leave out --keep and --keep-days, or use another location");
+            if (keep.retention().isPresent()) {
+                requireNoArchive(store);
             }
             made = Backup.take(cluster.servers(session, run), store, partial, run.progress());
         } catch (IOException e) {
@@ -176,31 +206,38 @@ final class BackupCommand implements Callable<Integer> {
         }
         run.stateNow(() -> made.stored().address() + " is complete, but older backups are left");
         List<String> warnings = new ArrayList<>();
-        var catalog = new Catalog(store);
-        catalog.sharingWarning(made.stored().cluster()).ifPresent(warnings::add);
-        RestartLosses.Summary losses = new RestartLosses(cluster.servers(session, run)).forBackup();
-        warnings.addAll(losses.warnings());
-        String doubt = null;
-        if (made.stored().isNamedPartial()) {
-            doubt = "the backup is partial";
-        } else if (made.keys() == 0) {
-            doubt = "the cluster is empty";
+        warnings.addAll(
+                warn(
+                        run,
+                        new Catalog(store)
+                                .sharingWarning(made.stored().cluster()).stream().toList()));
+        NodeIncidents incidents = NodeIncidents.read(cluster.servers(session, run));
+        warnings.addAll(warn(run, incidents.warnings()));
+        Retention retention = keep.retention().orElse(null);
+        if (retention == null) {
+            return Results.made(made, List.of(), warnings, run.seconds());
         }
-        if (prunes() && doubt != null) {
-            warnings.add(doubt + ", so all older backups are kept");
-        } else if (prunes() && !losses.knownFrom().equals(Instant.MIN)) {
-            warnings.add(
-                    "a node is down, and may have the record of a loss, so the backups from before that are kept");
-        }
+        RetentionPlan plan =
+                new Pruner(store, run.progress())
+                        .prune(retention, made.stored(), incidents.report());
+        warnings.addAll(warn(run, RetentionView.warnings(plan)));
+        return RetentionView.withHoldsInDocument(
+                Results.made(made, plan.deleted(), warnings, run.seconds()),
+                List.of(plan.ledger()));
+    }
+
+    private static List<String> warn(DataRun run, List<String> warnings) {
         warnings.forEach(warning -> run.progress().note("warning: " + warning));
-        List<String> deleted =
-                prunes() && doubt == null
-                        ? catalog.prune(
-                                new Retention(keep, Duration.ofDays(keepDays)),
-                                made.stored(),
-                                losses)
-                        : List.of();
-        return Results.made(made, deleted, warnings, run.seconds());
+        return warnings;
+    }
+
+    private static void requireNoArchive(Store store) throws IOException {
+        if (new ArchiveLog(store).newest() >= 0) {
+            throw new BackupException(
+                    BackupException.Kind.USAGE,
+                    store.address("") + " has an archive, whose base backups --keep would delete",
+                    "leave out the --keep options, or use another location");
+        }
     }
 
     private BackupReport report(DataRun run) throws IOException {

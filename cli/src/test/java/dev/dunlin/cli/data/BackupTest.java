@@ -279,7 +279,7 @@ class BackupTest {
     }
 
     @Test
-    void givenRetention_whenBackedUp_thenOnlyOldBackupsGoAndAnEmptyClusterDeletesNone()
+    void givenRetention_whenBackedUp_thenOnlyOldBackupsGoAndEmptyOnesPushNoneOut()
             throws IOException {
         Path ancient = Files.move(backUp(three), place.resolve("20200101T000000.000Z"));
         Path killed = Files.move(backUp(three), place.resolve("20200102T000000.000Z"));
@@ -291,10 +291,12 @@ class BackupTest {
         Path recent = backUp(three);
         Files.writeString(recent.resolve("notes"), "mine");
 
-        assertThat(three.clusterctl(0, "backup", place, "--keep", 1)).doesNotContain("Deleted");
+        assertThat(three.clusterctl(0, "backup", place, "--keep", 1))
+                .containsOnlyOnce("Deleted")
+                .contains("Deleted " + killed.getFileName());
         three.run("SET k 1");
         assertThat(three.clusterctl(0, "backup", place, "--keep", 1, "--keep-days", 7))
-                .hasLineCount(3);
+                .hasLineCount(2);
         assertThat(List.of(ancient, killed)).noneMatch(Files::exists);
         assertThat(three.clusterctl(0, "backup", place, "--keep", 2)).hasLineCount(3);
         assertThat(recent.toFile().list()).containsExactly("notes");

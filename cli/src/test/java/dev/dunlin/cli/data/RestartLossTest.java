@@ -98,7 +98,9 @@ class RestartLossTest {
         assertThat(followAdvice()).contains("Would write 0 keys");
         shop.clusterctl(0, "accept-data-loss", shop.address(), "--yes");
         shop.clusterctl(0, "check");
-        assertThat(json("backup", place, "--keep", 1).findPath("deleted")).hasSize(2);
+        JsonNode resolved = json("backup", place, "--keep", 1);
+        assertThat(resolved.findPath("deleted")).hasSize(1);
+        assertThat(resolved.path("holds").findValuesAsText("kind")).containsExactly("loss");
     }
 
     @Test

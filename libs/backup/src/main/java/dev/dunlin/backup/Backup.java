@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.backup.configuration.ServerConfiguration;
+import dev.dunlin.backup.retention.Census;
+import dev.dunlin.backup.retention.ListedBackup;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.BlockInput;
 import dev.dunlin.backup.run.Parallel;
@@ -23,6 +25,7 @@ import dev.dunlin.base.config.StoredConfiguration;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -70,12 +73,7 @@ public final class Backup {
     /// @param partial whether shards without a primary that answers, and slots that a standby is copying, are left out
     public static Made take(Servers servers, Store store, boolean partial, Progress progress)
             throws IOException {
-        Servers.Attempt<List<Shard>> shards =
-                () ->
-                        StandbyShards.complete(
-                                servers,
-                                partial ? servers.survivingShards() : servers.shards(),
-                                partial);
+        Servers.Attempt<List<Shard>> shards = () -> shards(servers, partial);
         // This also finds a wrong bucket or key before the nodes start their snapshots.
         if (StoredBackup.at(store, "").exists()) {
             throw new BackupException(
@@ -101,6 +99,39 @@ public final class Backup {
             return attempt(
                     servers, shards, ShardSnapshots.Content.SAVED_DATA, source, store, progress);
         }
+    }
+
+    /// {@return what [#take] would add now} It only reads the nodes' counts.
+    public static ListedBackup planned(Servers servers, boolean partial, Progress progress)
+            throws IOException {
+        return servers.withRetries(
+                progress,
+                () -> {
+                    List<Shard> shards = shards(servers, partial);
+                    List<Map.Entry<SlotSet, Map<Integer, Long>>> keys = new ArrayList<>();
+                    for (Shard shard : shards) {
+                        keys.add(Map.entry(shard.slots(), servers.info(shard).databases()));
+                    }
+                    boolean whole =
+                            shards.stream()
+                                    .map(Shard::slots)
+                                    .reduce(SlotSet.EMPTY, SlotSet::union)
+                                    .equals(SlotSet.ALL);
+                    Instant now = Instant.now();
+                    return new ListedBackup(
+                            Catalog.folderAt(now, !whole).replace("/", ""),
+                            now.toEpochMilli(),
+                            whole ? ListedBackup.State.WHOLE : ListedBackup.State.PARTIAL,
+                            ClusterTag.of(servers, shards.stream().map(Shard::address).toList())
+                                    .id(),
+                            Census.of(Census.UNKNOWN_BYTES, keys),
+                            Optional.empty());
+                });
+    }
+
+    private static List<Shard> shards(Servers servers, boolean partial) throws IOException {
+        return StandbyShards.complete(
+                servers, partial ? servers.survivingShards() : servers.shards(), partial);
     }
 
     /// Adds a backup of all shards for an archive. Its snapshots do not slow clients down, however slow the store is.
@@ -163,7 +194,8 @@ public final class Backup {
                             "shard-" + files.size() + ".rdb",
                             shard.slots().toString(),
                             shard.address().toString(),
-                            snapshot.position().offset()));
+                            snapshot.position().offset(),
+                            snapshot.databases()));
         }
         put(
                 StoredBackup.MANIFEST,

@@ -8,7 +8,6 @@ import dev.dunlin.backup.store.Store;
 import dev.dunlin.base.cluster.BackupName;
 import dev.dunlin.base.cluster.SlotSet;
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,7 +21,7 @@ import java.util.Optional;
 /// The name of a backup that lacks slots ends with `-partial`. Earlier releases ignore it, so they cannot take it for a whole one.
 public final class Catalog {
     static final String PARTIAL = "-partial";
-    private static final int LISTINGS_AT_ONCE = 8;
+    static final int LISTINGS_AT_ONCE = 8;
     private static final int MANIFESTS_SEARCHED_MAX = 32;
 
     private final Store store;
@@ -43,12 +42,14 @@ public final class Catalog {
 
     /// {@return all backups, the oldest first}
     public List<StoredBackup> all() throws IOException {
+        return folders().stream().filter(StoredBackup::exists).toList();
+    }
+
+    /// {@return the directories that are named like a backup, also those with only other files}
+    List<StoredBackup> folders() throws IOException {
         List<String> folders =
                 store.list("").keySet().stream().filter(name -> timeOf(name).isPresent()).toList();
-        return Parallel.map(folders, LISTINGS_AT_ONCE, folder -> StoredBackup.at(store, folder))
-                .stream()
-                .filter(StoredBackup::exists)
-                .toList();
+        return Parallel.map(folders, LISTINGS_AT_ONCE, folder -> StoredBackup.at(store, folder));
     }
 
     /// {@return the names of the backups from before a time, the oldest first} It lists only the root.
@@ -219,45 +220,5 @@ public final class Catalog {
             }
         }
         return newest;
-    }
-
-    /// Deletes the backups before `latest` that `retention` does not keep. {@return their names}
-    ///
-    /// A partial backup does not count as a newer one, so it never replaces another. Those of another cluster are left alone: after a
-    /// rebuild, they may be the only copy of its data.
-    ///
-    /// @param losses the last backup before each stays, because the later ones lack those keys
-    public List<String> prune(
-            Retention retention, StoredBackup latest, RestartLosses.Summary losses)
-            throws IOException {
-        List<String> deleted = new ArrayList<>();
-        List<Instant> uncovered = new ArrayList<>(losses.times());
-        ClusterTag own = latest.cluster();
-        int newer = 0;
-        for (StoredBackup backup : all().reversed()) {
-            Instant time = timeOf(backup.name() + "/").orElseThrow();
-            Duration age = Duration.between(time, timeOf(latest.name() + "/").orElseThrow());
-            // A backup from a clock that was ahead must not push out the one that was just made.
-            if (age.isNegative() || backup.cluster().mismatch(own).isPresent()) {
-                continue;
-            }
-            boolean kept =
-                    retention.keeps(backup.isComplete(), newer, age)
-                            || time.isBefore(losses.knownFrom());
-            if ((kept || uncovered.stream().anyMatch(time::isBefore)) && isWhole(backup)) {
-                uncovered.removeIf(time::isBefore);
-                newer++;
-            } else if (!kept) {
-                backup.delete();
-                deleted.add(backup.name());
-            }
-        }
-        return deleted;
-    }
-
-    private static boolean isWhole(StoredBackup backup) throws IOException {
-        return !backup.isNamedPartial()
-                && backup.hasData()
-                && backup.state() == StoredBackup.State.COMPLETE;
     }
 }

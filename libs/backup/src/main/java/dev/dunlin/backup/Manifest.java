@@ -7,8 +7,11 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.dunlin.backup.retention.Census;
+import dev.dunlin.base.cluster.SlotSet;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 
 /// The content of `manifest.json`. Fields may be added; any other change needs a new `format`.
 ///
@@ -32,7 +35,9 @@ record Manifest(
     /// @param slots those that the shard owned, such as `0-5460`
     /// @param source the address of its primary
     /// @param offset of its replication stream
-    record ShardFile(String file, String slots, String source, long offset) {}
+    /// @param databases how many keys each had just before the snapshot; releases up to 1.2.0 did not write it
+    record ShardFile(
+            String file, String slots, String source, long offset, Map<Integer, Long> databases) {}
 
     /// @throws IOException when it is not a manifest of this format
     static Manifest parse(byte[] bytes) throws IOException {
@@ -46,11 +51,28 @@ record Manifest(
             fields.put(added, fields.path(added).asText(""));
         }
         fields.put("archiveSegment", fields.path("archiveSegment").asLong(NO_ARCHIVE));
+        for (JsonNode shard : fields.path("shards")) {
+            if (shard instanceof ObjectNode file && !file.has("databases")) {
+                file.putObject("databases");
+            }
+        }
         return JSON.treeToValue(fields, Manifest.class);
     }
 
     ClusterTag cluster() {
         return new ClusterTag(clusterId, clusterName);
+    }
+
+    /// @param bytes the size of the backup
+    Census census(long bytes) {
+        Census counted =
+                Census.of(
+                        bytes,
+                        shards.stream()
+                                .map(shard ->
+                                        Map.entry(SlotSet.parse(shard.slots()), shard.databases()))
+                                .toList());
+        return counted.keys() == keys ? counted : new Census(keys, bytes, Map.of(), List.of());
     }
 
     byte[] toBytes() throws IOException {
@@ -62,11 +84,14 @@ record Manifest(
                         .put("keys", keys);
         var files = fields.putArray("shards");
         for (ShardFile shard : shards) {
-            files.addObject()
-                    .put("file", shard.file())
-                    .put("slots", shard.slots())
-                    .put("source", shard.source())
-                    .put("offset", shard.offset());
+            ObjectNode databases =
+                    files.addObject()
+                            .put("file", shard.file())
+                            .put("slots", shard.slots())
+                            .put("source", shard.source())
+                            .put("offset", shard.offset())
+                            .putObject("databases");
+            shard.databases().forEach((number, count) -> databases.put(number.toString(), count));
         }
         if (archiveSegment != NO_ARCHIVE) {
             fields.put("archiveSegment", archiveSegment);

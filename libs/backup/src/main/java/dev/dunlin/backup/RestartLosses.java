@@ -9,7 +9,6 @@ import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.RestartLoss;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,34 +17,6 @@ import java.util.TreeMap;
 ///
 /// Thread: the caller's.
 public record RestartLosses(Servers servers) {
-    /// What a new backup lacks.
-    ///
-    /// @param knownFrom a loss before this time may be missing in `times`, because its node is down
-    public record Summary(List<Instant> times, Instant knownFrom, List<String> warnings) {}
-
-    public Summary forBackup() {
-        List<Instant> times = new ArrayList<>();
-        List<String> warnings = new ArrayList<>();
-        try {
-            for (var node : read().entrySet()) {
-                for (RestartLoss loss : node.getValue()) {
-                    times.add(Instant.ofEpochMilli(loss.restartMs()));
-                    if (!loss.isRoutine()) {
-                        warnings.add(
-                                node.getKey()
-                                        + " "
-                                        + loss.text()
-                                        + ". This backup lacks the lost writes, so the last one before that restart is kept; see clusterctl check");
-                    }
-                }
-            }
-            return new Summary(times, servers.lastOutageStart(), warnings);
-        } catch (IOException e) {
-            warnings.add("it is not known whether a node has lost data: " + e.getMessage());
-            return new Summary(times, Instant.MAX, warnings);
-        }
-    }
-
     /// {@return the losses of the nodes that have any}
     ///
     /// @throws IOException if a node that has not failed does not answer

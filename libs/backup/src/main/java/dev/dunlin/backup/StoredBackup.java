@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.backup.load.Input;
 import dev.dunlin.backup.load.Replay;
+import dev.dunlin.backup.retention.Census;
+import dev.dunlin.backup.retention.ListedBackup;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.BlockInput;
 import dev.dunlin.backup.run.Parallel;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 /// configuration   settings and users; older backups lack it
 /// shard-0.rdb     a plain RDB file for each shard
 /// SHA256SUMS      as sha256sum writes it; written last and deleted first, so it marks a complete backup
+/// retention.json  added by retention, and not needed for a restore; see LedgerFile
 /// ```
 public final class StoredBackup {
     static final String MANIFEST = "manifest.json";
@@ -62,7 +66,7 @@ public final class StoredBackup {
     private final Map<String, Long> files;
 
     /// From the last time that the manifest was read, so that a listing reads it once.
-    private volatile @Nullable ClusterTag cluster;
+    private volatile @Nullable Manifest lastManifest;
 
     private StoredBackup(Store store, String folder, Map<String, Long> files) {
         this.store = store;
@@ -148,10 +152,47 @@ public final class StoredBackup {
 
     /// {@return the cluster that it was made of; [ClusterTag#NONE] if it does not say, or its manifest cannot be used}
     public ClusterTag cluster() throws IOException {
-        ClusterTag known = cluster;
-        return known != null
-                ? known
-                : usableManifest().map(Manifest::cluster).orElse(ClusterTag.NONE);
+        return knownManifest().map(Manifest::cluster).orElse(ClusterTag.NONE);
+    }
+
+    private Optional<Manifest> knownManifest() throws IOException {
+        Manifest known = lastManifest;
+        return known != null ? Optional.of(known) : usableManifest();
+    }
+
+    /// {@return what retention needs to know of it} Its name must be a time.
+    ///
+    /// @param state the result of [#state]
+    ListedBackup listed(State state, Progress progress) throws IOException {
+        Optional<Manifest> manifest = knownManifest();
+        ListedBackup.State kind =
+                switch (state) {
+                    case INCOMPLETE -> ListedBackup.State.INCOMPLETE;
+                    case DAMAGED -> ListedBackup.State.UNREADABLE;
+                    case COMPLETE ->
+                            isNamedPartial()
+                                    ? ListedBackup.State.PARTIAL
+                                    : lastManifest == null
+                                            ? ListedBackup.State.ARCHIVED
+                                            : ListedBackup.State.WHOLE;
+                };
+        return new ListedBackup(
+                name(),
+                time().orElseThrow().toEpochMilli(),
+                kind,
+                manifest.map(Manifest::cluster).orElse(ClusterTag.NONE).id(),
+                kind == ListedBackup.State.WHOLE
+                        ? manifest.orElseThrow().census(bytes())
+                        : Census.NONE,
+                hasLedger() ? ledgerFile().read(progress) : Optional.empty());
+    }
+
+    boolean hasLedger() {
+        return files.containsKey(LedgerFile.NAME);
+    }
+
+    LedgerFile ledgerFile() {
+        return new LedgerFile(store, folder);
     }
 
     private Optional<Manifest> usableManifest() throws IOException {
@@ -191,13 +232,15 @@ public final class StoredBackup {
     }
 
     public long bytes() {
-        return files.values().stream().mapToLong(Long::longValue).sum();
+        return files.values().stream().mapToLong(Long::longValue).sum()
+                - files.getOrDefault(LedgerFile.NAME, 0L);
     }
 
     /// Keeps files that are not part of the backup.
     public void delete() throws IOException {
         store.delete(folder, SUMS::equals);
-        store.delete(folder, SHARD_FILE.or(MANIFEST::equals).or(CONFIGURATION::equals));
+        store.delete(
+                folder, SHARD_FILE.or(Set.of(MANIFEST, CONFIGURATION, LedgerFile.NAME)::contains));
     }
 
     /// {@return the shards, each of which compares its checksum whenever it is read}
@@ -267,7 +310,7 @@ public final class StoredBackup {
         List<ShardInput> inputs = new ArrayList<>();
         try {
             Manifest parsed = Manifest.parse(manifest);
-            cluster = parsed.cluster();
+            lastManifest = parsed;
             for (var shard : parsed.shards()) {
                 inputs.add(new ShardInput(shard.file(), SlotSet.parse(shard.slots()), sums));
             }

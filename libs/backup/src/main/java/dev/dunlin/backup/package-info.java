@@ -2,7 +2,7 @@
 /// Backups of a whole cluster: how they are made, listed, verified and deleted. The package `load`
 /// restores them.
 ///
-/// Read first: [Backup], [StoredBackup], [Catalog].
+/// Read first: [Backup], [StoredBackup], [Catalog], [Pruner].
 @NullMarked
 package dev.dunlin.backup;
 

@@ -5,6 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.backup.retention.ClusterReport;
+import dev.dunlin.backup.retention.Incident;
+import dev.dunlin.backup.retention.Retention;
+import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.store.DirectoryStore;
 import dev.dunlin.base.Digests;
 import java.io.IOException;
@@ -12,16 +16,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// How partial backups are chosen and kept.
 class CatalogTest {
     private static final ClusterTag SHOP = new ClusterTag("a".repeat(40), "shop");
 
     @TempDir Path place;
+
+    private final List<String> notes = new ArrayList<>();
 
     private Catalog catalog() {
         return new Catalog(new DirectoryStore(place));
@@ -31,8 +41,18 @@ class CatalogTest {
         return Instant.EPOCH.plus(Duration.ofHours(hour));
     }
 
-    private static RestartLosses.Summary lossesAt(Instant... times) {
-        return new RestartLosses.Summary(List.of(times), Instant.MIN, List.of());
+    /// {@return the names of the backups that are deleted}
+    private List<String> prune(int keep, Incident... incidents) throws IOException {
+        return new Pruner(new DirectoryStore(place), new Progress(notes::add))
+                .prune(
+                        Retention.newest(keep),
+                        catalog().chosen(),
+                        new ClusterReport(List.of(incidents), 0))
+                .deleted();
+    }
+
+    private static Incident at(int hour, Incident.Kind kind) {
+        return new Incident(kind, kind + " " + hour, atHour(hour).toEpochMilli(), "it");
     }
 
     private String add(int hour, boolean partial) throws IOException {
@@ -41,7 +61,9 @@ class CatalogTest {
 
     private String add(int hour, boolean partial, ClusterTag cluster) throws IOException {
         Path folder = Files.createDirectory(place.resolve(Catalog.folderAt(atHour(hour), partial)));
-        var shard = new Manifest.ShardFile("shard-0.rdb", partial ? "0-99" : "0-16383", "a:1", 0);
+        var shard =
+                new Manifest.ShardFile(
+                        "shard-0.rdb", partial ? "0-99" : "0-16383", "a:1", 0, Map.of());
         byte[] manifest =
                 new Manifest(
                                 Manifest.FORMAT,
@@ -91,8 +113,7 @@ class CatalogTest {
         String partial = add(3, true);
         String newest = add(4, false);
 
-        assertThat(catalog().prune(new Retention(2, Duration.ZERO), catalog().chosen(), lossesAt()))
-                .containsExactly(oldPartial);
+        assertThat(prune(2)).containsExactly(oldPartial);
 
         assertThat(catalog().all()).map(StoredBackup::name).containsExactly(whole, partial, newest);
     }
@@ -106,8 +127,7 @@ class CatalogTest {
         add(4, false, staging);
         add(5, false);
 
-        assertThat(catalog().prune(new Retention(2, Duration.ZERO), catalog().chosen(), lossesAt()))
-                .containsExactly(withoutId);
+        assertThat(prune(2)).containsExactly(withoutId);
     }
 
     @Test
@@ -119,9 +139,8 @@ class CatalogTest {
         String afterFirst = add(5, false);
         add(6, false);
         add(8, false);
-        var losses = lossesAt(atHour(4), atHour(7));
 
-        assertThat(catalog().prune(new Retention(1, Duration.ZERO), catalog().chosen(), losses))
+        assertThat(prune(1, at(4, Incident.Kind.LOSS), at(7, Incident.Kind.LOSS)))
                 .containsExactly(afterFirst, partial, old);
     }
 
@@ -130,11 +149,66 @@ class CatalogTest {
         add(1, false);
         add(2, false);
         String during = add(4, false);
+        assertThat(prune(1, at(3, Incident.Kind.OUTAGE))).isEmpty();
         add(5, false);
-        var unknown = new RestartLosses.Summary(List.of(), atHour(3), List.of());
 
-        assertThat(catalog().prune(new Retention(1, Duration.ZERO), catalog().chosen(), unknown))
-                .containsExactly(during);
+        assertThat(prune(1, at(3, Incident.Kind.OUTAGE))).containsExactly(during);
+    }
+
+    @Test
+    void givenALedgerThatAnEarlierReleaseLeftBehind_whenPruned_thenItsDirectoryGoes()
+            throws IOException {
+        Path old = place.resolve(add(1, false));
+        prune(1);
+        for (String file : List.of(StoredBackup.SUMS, StoredBackup.MANIFEST, "shard-0.rdb")) {
+            Files.delete(old.resolve(file));
+        }
+        String newest = add(2, false);
+
+        assertThat(prune(1)).isEmpty();
+
+        assertThat(place.toFile().list()).containsExactly(newest);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "null",
+                "{",
+                "[]",
+                "{}",
+                "{\"serial\":9,\"baseline\":\"\",\"seen\":[null],\"holds\":[null],\"holdMs\":1}"
+            })
+    void givenADamagedLedger_whenPruned_thenItWarnsAndContinuesFromTheOneBefore(String content)
+            throws IOException {
+        add(1, false);
+        prune(1);
+        String after = add(3, false);
+        prune(1, at(2, Incident.Kind.FLUSH));
+        Files.writeString(place.resolve(after).resolve(LedgerFile.NAME), content);
+        add(4, false);
+
+        assertThat(prune(1, at(2, Incident.Kind.FLUSH))).containsExactly(after);
+
+        assertThat(notes).singleElement().asString().contains("retention.json is damaged");
+    }
+
+    /// Later releases must read this text.
+    @Test
+    void givenAStoredLedgerWithAnAddedField_whenPruned_thenItsHoldCounts() throws IOException {
+        String held = add(1, false);
+        String after = add(3, false);
+        Files.writeString(
+                place.resolve(after).resolve("retention.json"),
+                """
+                {"serial":2,"baseline":"%s","seen":["%s"],"holdMs":2592000000,"added":1,
+                 "holds":[{"backup":"%s","kind":"FLUSH","text":"FLUSHALL","sinceMs":10800000}]}
+                """
+                        .formatted(after, held, held));
+        add(4, false);
+
+        assertThat(prune(1)).containsExactly(after);
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 
 /// Writes backups whose checksums are right, without a cluster.
 public final class TestBackups {
@@ -19,7 +20,7 @@ public final class TestBackups {
     /// {@return its name}
     public static String write(Store store, long timeMs, long archiveSegment) throws IOException {
         String folder = Catalog.folderAt(Instant.ofEpochMilli(timeMs), false);
-        var shard = new Manifest.ShardFile("shard-0.rdb", "0-16383", "a:1", 0);
+        var shard = new Manifest.ShardFile("shard-0.rdb", "0-16383", "a:1", 0, Map.of());
         byte[] manifest =
                 new Manifest(Manifest.FORMAT, "", "", 1, List.of(shard), archiveSegment).toBytes();
         byte[] data = folder.getBytes(UTF_8);

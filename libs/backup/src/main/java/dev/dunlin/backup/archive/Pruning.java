@@ -2,8 +2,8 @@
 package dev.dunlin.backup.archive;
 
 import dev.dunlin.backup.Catalog;
-import dev.dunlin.backup.Retention;
 import dev.dunlin.backup.StoredBackup;
+import dev.dunlin.backup.retention.Retention;
 import dev.dunlin.backup.store.Store;
 import java.io.IOException;
 import java.time.Instant;

@@ -2,6 +2,7 @@
 package dev.dunlin.backup.retention;
 
 import dev.dunlin.base.cluster.SlotSet;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,23 @@ public record Census(long keys, long bytes, Map<Integer, Long> databases, List<P
     public Census {
         databases = Collections.unmodifiableMap(new TreeMap<>(databases));
         shards = List.copyOf(shards);
+    }
+
+    /// {@return the census of these shards}
+    ///
+    /// @param keysByShard the number of keys in each database of each shard
+    public static Census of(long bytes, List<Map.Entry<SlotSet, Map<Integer, Long>>> keysByShard) {
+        Map<Integer, Long> databases = new TreeMap<>();
+        List<Part> shards = new ArrayList<>();
+        for (var shard : keysByShard) {
+            shard.getValue().forEach((number, keys) -> databases.merge(number, keys, Long::sum));
+            shards.add(new Part(shard.getKey(), sum(shard.getValue())));
+        }
+        return new Census(sum(databases), bytes, databases, shards);
+    }
+
+    private static long sum(Map<Integer, Long> databases) {
+        return databases.values().stream().mapToLong(Long::longValue).sum();
     }
 
     /// {@return what is gone, if `later` lacks more than half of the keys or bytes, or of the keys of one database or shard}

@@ -22,14 +22,35 @@ public record HoldLedger(
     }
 
     /// {@return the backup that has a cluster's current ledger} A cluster that has just got an id continues the ledger without one.
-    public static Optional<ListedBackup> carrier(List<ListedBackup> backups, String clusterId) {
+    static Optional<ListedBackup> carrier(List<ListedBackup> backups, String clusterId) {
         return backups.stream()
                 .filter(backup -> backup.mayBeOf(clusterId) && backup.ledger().isPresent())
                 .max(
                         Comparator.comparing((ListedBackup backup) ->
                                         backup.clusterId().equals(clusterId))
-                                .thenComparingLong(backup -> backup.ledger().orElseThrow().serial())
+                                .thenComparingLong(HoldLedger::serialOf)
                                 .thenComparingLong(ListedBackup::timeMs));
+    }
+
+    /// {@return the backups that have the current ledgers of all clusters} One without an id is left out once a later one has continued it.
+    public static List<ListedBackup> carriers(List<ListedBackup> backups) {
+        List<ListedBackup> all =
+                backups.stream()
+                        .map(ListedBackup::clusterId)
+                        .distinct()
+                        .flatMap(id -> carrier(backups, id).stream())
+                        .distinct()
+                        .toList();
+        return all.stream()
+                .filter(each ->
+                        !each.clusterId().isEmpty()
+                                || all.stream()
+                                        .noneMatch(other -> serialOf(other) > serialOf(each)))
+                .toList();
+    }
+
+    private static long serialOf(ListedBackup carrier) {
+        return carrier.ledger().orElseThrow().serial();
     }
 
     /// {@return the Unix time from which a hold may end}

@@ -142,18 +142,29 @@ final class HoldRules {
                 .toList();
     }
 
-    /// The previous run would have seen an incident from before the baseline, unless a node was down. So if the times say otherwise, a
-    /// clock was wrong, and the baseline is held.
     private void holdLastBefore(Incident incident) {
         Stream<ListedBackup> heldForOutage =
                 previous.holds().stream()
                         .filter(Hold::isForOutage)
                         .flatMap(hold -> bearerOf(hold).stream());
-        Stream.concat(heldForOutage, chain.stream())
-                .filter(backup -> backup.timeMs() <= incident.timeMs())
-                .reduce((_, later) -> later)
-                .or(() -> baseline)
-                .ifPresent(backup -> hold(backup, incident.kind(), incident.text()));
+        Optional<ListedBackup> last =
+                lastBefore(incident, Stream.concat(heldForOutage, chain.stream()));
+        if (last.isPresent()) {
+            hold(last.get(), incident.kind(), incident.text());
+            return;
+        }
+        // The previous run should have seen it. Either it is reported late, or a clock was wrong
+        // and it came after the baseline.
+        Stream.concat(
+                        lastBefore(incident, own.stream().filter(ListedBackup::counts)).stream(),
+                        baseline.stream())
+                .forEach(backup -> hold(backup, incident.kind(), incident.text()));
+    }
+
+    private static Optional<ListedBackup> lastBefore(
+            Incident incident, Stream<ListedBackup> inOrder) {
+        return inOrder.filter(backup -> backup.timeMs() <= incident.timeMs())
+                .reduce((_, later) -> later);
     }
 
     private void hold(ListedBackup backup, Kind kind, String text) {

@@ -18,6 +18,8 @@ public record ListedBackup(
     public enum State {
         /// It has all slots and all its files.
         WHOLE,
+        /// It has all slots, and is in a storage class that cannot be read at once. It is taken to have keys.
+        ARCHIVED,
         /// It lacks slots.
         PARTIAL,
         /// It was written to its end, but a file is missing or its manifest cannot be read.
@@ -31,7 +33,7 @@ public record ListedBackup(
 
     /// {@return whether it can take the place of an older backup}
     boolean counts() {
-        return state == State.WHOLE && census.keys() > 0;
+        return state == State.ARCHIVED || (state == State.WHOLE && census.keys() > 0);
     }
 
     boolean mayBeOf(String cluster) {

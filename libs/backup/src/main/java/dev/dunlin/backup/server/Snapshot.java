@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -40,7 +41,7 @@ public final class Snapshot {
 
     private final Shard shard;
     private final Link link;
-    private final long keys;
+    private final Map<Integer, Long> databases;
     private final LogPosition position;
     private boolean ofRedis;
 
@@ -62,7 +63,7 @@ public final class Snapshot {
                                     ? "restore"
                                     : "recover --from"));
         }
-        keys = before.keys();
+        databases = before.databases();
         checksPosition =
                 content != ShardSnapshots.Content.FOR_FOLLOWER
                         && FeedStatus.of(before.fields()).role() == Pairing.Role.STANDBY;
@@ -109,7 +110,12 @@ public final class Snapshot {
     }
 
     long keys() {
-        return keys;
+        return databases.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /// {@return how many keys each database had just before the snapshot}
+    public Map<Integer, Long> databases() {
+        return databases;
     }
 
     /// {@return where in the replication stream the snapshot was taken}

@@ -4,9 +4,9 @@ package dev.dunlin.backup.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.backup.Catalog;
-import dev.dunlin.backup.Retention;
 import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.TestBackups;
+import dev.dunlin.backup.retention.Retention;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;

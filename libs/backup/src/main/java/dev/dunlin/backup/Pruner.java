@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup;
+
+import dev.dunlin.backup.retention.ClusterReport;
+import dev.dunlin.backup.retention.HoldLedger;
+import dev.dunlin.backup.retention.ListedBackup;
+import dev.dunlin.backup.retention.Retention;
+import dev.dunlin.backup.retention.RetentionPlan;
+import dev.dunlin.backup.retention.RetentionRules;
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.store.Store;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Applies [RetentionRules] to a store.
+///
+/// Thread: the caller's.
+public final class Pruner {
+    private final Store store;
+    private final Catalog catalog;
+    private final Progress progress;
+
+    public Pruner(Store store, Progress progress) {
+        this.store = store;
+        this.catalog = new Catalog(store);
+        this.progress = progress;
+    }
+
+    /// Stores the holds with `made`, and then deletes the backups that do not stay.
+    public RetentionPlan prune(Retention retention, StoredBackup made, ClusterReport report)
+            throws IOException {
+        List<StoredBackup> folders = catalog.folders();
+        RetentionPlan plan =
+                RetentionRules.plan(
+                        retention,
+                        listed(
+                                folders.stream()
+                                        .filter(each -> !each.name().equals(made.name()))
+                                        .toList()),
+                        made.listed(made.state(), progress),
+                        report);
+        made.ledgerFile().write(plan.ledger());
+        Set<String> deleted = Set.copyOf(plan.deleted());
+        for (StoredBackup folder : folders.reversed()) {
+            // Releases up to 1.2.0 leave the ledger behind when they delete a backup.
+            if (deleted.contains(folder.name()) || (folder.hasLedger() && !folder.exists())) {
+                folder.delete();
+            }
+        }
+        return plan;
+    }
+
+    /// {@return what [#prune] would do after this backup} It changes nothing.
+    public RetentionPlan preview(Retention retention, ListedBackup planned, ClusterReport report)
+            throws IOException {
+        return RetentionRules.plan(retention, listed(catalog.folders()), planned, report);
+    }
+
+    /// {@return the current ledger of each cluster}
+    ///
+    /// @param states the result of [Catalog#states]
+    public List<HoldLedger> ledgers(Map<StoredBackup, StoredBackup.State> states)
+            throws IOException {
+        return carriers(states).stream().flatMap(each -> each.ledger().stream()).toList();
+    }
+
+    /// Ends the holds of a backup, so that the next run treats it like any other.
+    public void release(String name) throws IOException {
+        boolean found = false;
+        for (ListedBackup carrier : carriers(catalog.states())) {
+            HoldLedger ledger = carrier.ledger().orElseThrow();
+            if (!ledger.holdsOf(name).isEmpty()) {
+                catalog.named(carrier.name()).ledgerFile().write(ledger.released(name));
+                found = true;
+            }
+        }
+        if (!found) {
+            throw new BackupException(
+                    BackupException.Kind.NOT_FOUND,
+                    "no backup named " + name + " is held in " + store.address(""),
+                    "clusterctl backup PLACE --list shows those that are held");
+        }
+    }
+
+    private List<ListedBackup> carriers(Map<StoredBackup, StoredBackup.State> states)
+            throws IOException {
+        return HoldLedger.carriers(
+                Parallel.map(
+                        states.entrySet().stream()
+                                .filter(each -> each.getKey().hasLedger())
+                                .toList(),
+                        Catalog.LISTINGS_AT_ONCE,
+                        each -> each.getKey().listed(each.getValue(), progress)));
+    }
+
+    private List<ListedBackup> listed(List<StoredBackup> folders) throws IOException {
+        return Parallel.map(
+                folders.stream().filter(StoredBackup::exists).toList(),
+                Catalog.LISTINGS_AT_ONCE,
+                backup -> backup.listed(backup.state(), progress));
+    }
+}
