@@ -193,11 +193,17 @@ class ImportScanTest {
             throws Exception {
         TestServers real = open.add(TestServers.ofRedis(temp, 1));
         real.run("RPUSH list a b");
+        // A real server repeats a key only by chance.
+        List<String> script =
+                List.of(
+                        "EVAL",
+                        "redis.call('INCR', 'new') return {'0', {'list', 'gone', 'list'}}",
+                        "0");
         var source =
                 open.add(
-                        new ScriptedScan(
+                        new ServiceProxy(
                                 real.port(0),
-                                "redis.call('INCR', 'new') return {'0', {'list', 'gone', 'list'}}"));
+                                command -> command.getFirst().equals("SCAN") ? script : command));
 
         assertThat(scan(0, source.address(), "-o", "json"))
                 .contains("was written to during the scan", "can lack new", "\"inexact\"");
