@@ -34,7 +34,8 @@ ONE_SHARD = """
 These libraries connect to [a cluster with one shard](one-shard.md), with their default settings, while a producer sends jobs or writes and the primary changes.
 Afterwards, the test checks what was lost:
 
-- In a planned failover, no job and no write may be lost. Dunlin keeps all data then, but over many failovers [Celery itself drops a few tasks](one-shard.md#jobs-in-delivery).
+- In a planned failover, no job and no write may be lost. Dunlin keeps all data then, but over many failovers
+  [Celery itself drops a few tasks](one-shard.md#jobs-in-delivery), as it does with Redis.
 - When a lossless primary is killed, every job that is in a queue must survive. Only a job that was being delivered can be lost, one for each worker thread that
   fetches jobs. A second queue has no worker during the failover, so it must keep all its jobs.
 - When an asynchronous primary is killed, its last writes can be lost.
