@@ -26,7 +26,7 @@ public final class Crowd {
     private static final int REQUESTS_PER_BATCH = 4;
 
     /// How a node says that a reply would be above its limit.
-    private static final Pattern TOO_LARGE = Pattern.compile("(OOM|ERR) .*\\breply\\b.*");
+    private static final Pattern TOO_LARGE = Pattern.compile("ERR the reply takes more than .*");
 
     private record Part(Load load, Workload workload) {}
 

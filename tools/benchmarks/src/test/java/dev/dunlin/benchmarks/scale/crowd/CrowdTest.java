@@ -30,7 +30,7 @@ class CrowdTest {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final Load.Timing AT_ONCE = new Load.Timing(0, 0, 0, 0, 0);
 
-    private static final String REFUSAL = "OOM the reply is too large";
+    private static final String REFUSAL = "ERR the reply takes more than the 1000000 bytes";
 
     private final List<String> errors = new CopyOnWriteArrayList<>();
     private RedisServer server;
