@@ -35,6 +35,7 @@ class ArchitectureTest {
                                     .and(not(resideInAPackage("dev.dunlin.base.secrets")))
                                     .and(not(resideInAPackage("dev.dunlin.base.file")))
                                     .and(not(resideInAPackage("dev.dunlin.base.build")))
+                                    .and(not(resideInAPackage("dev.dunlin.base.advice")))
                                     .and(not(name("dev.dunlin.base.Digests")))
                                     .and(not(name("dev.dunlin.controlplane.access.Tokens")))
                                     .and(

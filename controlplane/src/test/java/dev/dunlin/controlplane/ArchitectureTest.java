@@ -22,6 +22,7 @@ class ArchitectureTest {
                     .onlyDependOnClassesThat()
                     .resideInAnyPackage(
                             "dev.dunlin.base",
+                            "dev.dunlin.base.advice",
                             "dev.dunlin.base.cluster",
                             "dev.dunlin.base.config",
                             "dev.dunlin.controlplane.configuration..",

@@ -1,23 +1,42 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.base;
 
+import dev.dunlin.base.advice.Advice;
+
 /// Ends a command. It says what failed, what the state is now, and what to run next.
 public final class CliException extends RuntimeException {
     private final ExitCode exitCode;
-    private final String stateNow;
-    private final String nextCommand;
+    private final transient Advice message;
 
     /// `stateNow` and `nextCommand` may be empty.
     public CliException(ExitCode exitCode, String what, String stateNow, String nextCommand) {
-        super(what);
+        this(exitCode, what, stateNow, Advice.of(nextCommand));
+    }
+
+    public CliException(ExitCode exitCode, String what, String stateNow, Advice next) {
+        this(exitCode, Advice.of(what), Advice.of(stateNow), next);
+    }
+
+    public CliException(ExitCode exitCode, Advice what, Advice stateNow, Advice next) {
+        super(what.text());
         this.exitCode = exitCode;
-        this.stateNow = stateNow;
-        this.nextCommand = nextCommand;
+        this.message =
+                Advice.of(
+                        "error: ",
+                        what,
+                        stateNow.isEmpty() ? "" : "\n  now:  ",
+                        stateNow,
+                        next.isEmpty() ? "" : "\n  next: ",
+                        next);
     }
 
     /// {@return the error for options or files that are wrong}
     public static CliException usage(String what, String nextCommand) {
-        return new CliException(ExitCode.USAGE, what, "nothing was changed", nextCommand);
+        return usage(what, Advice.of(nextCommand));
+    }
+
+    public static CliException usage(String what, Advice next) {
+        return new CliException(ExitCode.USAGE, what, "nothing was changed", next);
     }
 
     public ExitCode exitCode() {
@@ -25,14 +44,12 @@ public final class CliException extends RuntimeException {
     }
 
     /// {@return the message for people, one to three lines}
+    public Advice message() {
+        return message;
+    }
+
+    /// {@return that message, without connection options}
     public String text() {
-        var text = new StringBuilder("error: ").append(getMessage());
-        if (!stateNow.isEmpty()) {
-            text.append("\n  now:  ").append(stateNow);
-        }
-        if (!nextCommand.isEmpty()) {
-            text.append("\n  next: ").append(nextCommand);
-        }
-        return text.toString();
+        return message.text();
     }
 }

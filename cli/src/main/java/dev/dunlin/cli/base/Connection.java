@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.base;
 
+import dev.dunlin.base.advice.AdviceCodec;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.base.secrets.TlsMaterial;
 import dev.dunlin.cli.remedy.Remedies;
@@ -309,9 +313,9 @@ public final class Connection implements AutoCloseable {
                 };
         return new CliException(
                 exitCode,
-                detail.getText(),
-                detail.getStateNow(),
-                remedies.inText(detail.getNextCommand()));
+                AdviceCodec.decode(detail.getText(), detail.getAdviceList()),
+                Advice.of(detail.getStateNow()),
+                AdviceCodec.decode(detail.getNextCommand(), detail.getAdviceList()));
     }
 
     private CliException withoutDetail(StatusRuntimeException e, Status.Code code) {

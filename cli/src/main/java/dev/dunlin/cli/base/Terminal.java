@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.base;
 
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.cli.remedy.Remedies;
 import java.io.BufferedReader;
 import java.io.Console;
@@ -83,7 +85,11 @@ public record Terminal(
 
     /// Prints a line that is only for people.
     public void note(String line) {
-        err.println(remedies.inText(line));
+        note(Advice.relayed(line));
+    }
+
+    public void note(Advice line) {
+        err.println(remedies.inText(remedies.sentence(line)));
         err.flush();
     }
 

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.ShellWords;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.base.ExitCode;
@@ -16,7 +19,6 @@ import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.Health;
 import dev.dunlin.cli.output.Table;
 import dev.dunlin.cli.output.Words;
-import dev.dunlin.cli.remedy.ShellWords;
 import dev.dunlin.controlplane.v1.ChecklistItem;
 import dev.dunlin.controlplane.v1.DataCopy;
 import dev.dunlin.controlplane.v1.Finding;
@@ -255,10 +257,7 @@ final class CheckCommand implements Callable<Integer> {
                                 PartnerProbe.findsBothActive(session, common.seed, overdue, run))) {
             return result;
         }
-        List<String> remedy =
-                session.terminal()
-                        .remedies()
-                        .inArguments(List.of("clusterctl", "standby", "status"));
+        List<String> remedy = session.terminal().remedies().words(clusterctl("standby status"));
         return result.toBuilder()
                 .addFindings(
                         0,

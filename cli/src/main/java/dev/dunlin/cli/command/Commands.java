@@ -87,7 +87,7 @@ public final class Commands {
         root.setErr(new PrintWriter(terminal.err(), true, StandardCharsets.UTF_8));
         root.setExecutionExceptionHandler((exception, _, _) -> {
             if (exception instanceof CliException refused) {
-                session.note(refused.text());
+                session.note(refused.message());
                 return refused.exitCode().status();
             }
             if (System.getenv("DUNLIN_DEBUG") != null) {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.context;
 
+import dev.dunlin.base.advice.ShellWords;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.remedy.Route;
-import dev.dunlin.cli.remedy.ShellWords;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.data;
 
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
@@ -41,7 +43,7 @@ public final class DataRun {
     private final Thread thread = Thread.currentThread();
     private final long beganNs = System.nanoTime();
     private final CompletableFuture<ExitCode> ended = new CompletableFuture<>();
-    private Supplier<String> stateNow = () -> "nothing was changed";
+    private Supplier<?> stateNow = () -> "nothing was changed";
     private volatile BooleanSupplier finish = () -> false;
     private volatile boolean asking;
     private volatile boolean interrupted;
@@ -49,7 +51,7 @@ public final class DataRun {
     public DataRun(Terminal terminal) {
         this.terminal = terminal;
         this.line = new ProgressLine(terminal);
-        this.progress = new Progress(line::note);
+        this.progress = new Progress(line::note, terminal.remedies()::sentence);
     }
 
     public Progress progress() {
@@ -71,7 +73,9 @@ public final class DataRun {
     }
 
     /// Sets the description of the state that an error would leave behind.
-    public void stateNow(Supplier<String> text) {
+    ///
+    /// @param text returns a string or an [Advice]
+    public void stateNow(Supplier<?> text) {
         stateNow = text;
     }
 
@@ -116,7 +120,7 @@ public final class DataRun {
         } catch (IOException e) {
             // Printed here, because after a signal the process ends as soon as the status is known.
             CliException failure = explain(e);
-            line.note(failure.text());
+            line.note(terminal.remedies().sentence(failure.message()));
             code = failure.exitCode();
         } finally {
             ended.complete(code);
@@ -178,7 +182,11 @@ public final class DataRun {
 
     private CliException explain(IOException failure) {
         if (interrupted) {
-            return new CliException(ExitCode.INTERRUPTED, "interrupted", stateNow.get(), "");
+            return new CliException(
+                    ExitCode.INTERRUPTED,
+                    Advice.of("interrupted"),
+                    Advice.of(stateNow.get()),
+                    Advice.of());
         }
         if (!(failure instanceof BackupException known)) {
             String what =
@@ -191,9 +199,9 @@ public final class DataRun {
                     };
             return new CliException(
                     ExitCode.FAILED,
-                    what,
-                    stateNow.get(),
-                    "check the path, its permissions and its disk");
+                    Advice.of(what),
+                    Advice.of(stateNow.get()),
+                    Advice.of("check the path, its permissions and its disk"));
         }
         ExitCode code =
                 switch (known.kind()) {
@@ -204,7 +212,6 @@ public final class DataRun {
                     case DAMAGED -> ExitCode.FINDINGS;
                     case DENIED -> ExitCode.DENIED;
                 };
-        return new CliException(
-                code, String.valueOf(known.getMessage()), stateNow.get(), known.next());
+        return new CliException(code, known.what(), Advice.of(stateNow.get()), known.advice());
     }
 }

@@ -1,18 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.data;
 
+import java.util.Optional;
+
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.AdvisedCommand;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.archive.WriteSearch;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.Table;
 import dev.dunlin.cli.output.Words;
-import dev.dunlin.cli.remedy.ShellWords;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What `clusterctl history` prints.
@@ -43,7 +49,7 @@ public record HistoryResult(
                                 "History", found.stream().map(write -> item(write, all)).toList()));
         document.put("since", since.toString());
         document.put("matches", search.matches());
-        document.put("undoArguments", undo(all.firstMs(), all));
+        document.put("undoArguments", arguments(undo(all.firstMs(), all)));
         if (found.isEmpty()) {
             return new Results.Result(
                     "No write since "
@@ -67,7 +73,8 @@ public record HistoryResult(
                         + (search.matches() > found.size()
                                 ? "; these are the newest, and --until shows earlier ones"
                                 : "");
-        return new Results.Result(table.render() + "\n" + count + "\n" + advice(all), document);
+        return new Results.Result(
+                Advice.of(table.render() + "\n" + count + "\n", advice(all)).text(), document);
     }
 
     private Map<String, Object> item(WriteSearch.Found write, WriteSearch.Summary all) {
@@ -83,13 +90,17 @@ public record HistoryResult(
                 values ? "arguments" : "keys",
                 write.words(),
                 "restoreArguments",
-                pattern == null ? rollback(write.timeMs()) : undo(write.timeMs(), all));
+                arguments(pattern == null ? rollback(write.timeMs()) : undo(write.timeMs(), all)));
+    }
+
+    private static Object arguments(Optional<AdvisedCommand> command) {
+        return command.isPresent() ? command.get() : List.of();
     }
 
     /// {@return the command that undoes the matches from a time on}
-    private List<String> undo(long firstMs, WriteSearch.Summary all) {
+    private Optional<AdvisedCommand> undo(long firstMs, WriteSearch.Summary all) {
         if (!all.changesKeys()) {
-            return List.of();
+            return Optional.empty();
         }
         List<String> options =
                 new ArrayList<>(
@@ -104,35 +115,33 @@ public record HistoryResult(
         return restoreBefore(firstMs, options);
     }
 
-    private List<String> rollback(long firstMs) {
+    private Optional<AdvisedCommand> rollback(long firstMs) {
         return restoreBefore(firstMs, List.of("--flush"));
     }
 
-    /// {@return no words if the archive lacks that time}
-    private List<String> restoreBefore(long timeMs, List<String> options) {
+    /// {@return empty if the archive lacks that time}
+    private Optional<AdvisedCommand> restoreBefore(long timeMs, List<String> options) {
         Instant before = Instant.ofEpochMilli(timeMs - 1);
         if (!restorable.test(before)) {
-            return List.of();
+            return Optional.empty();
         }
-        return Stream.of(
-                        List.of("clusterctl", "restore"),
-                        place,
-                        List.of("--to-time", before.toString()),
-                        options,
-                        List.of("--dry-run"))
-                .flatMap(List::stream)
-                .toList();
+        return Optional.of(
+                clusterctl("restore", place.toArray())
+                        .with("--to-time", before)
+                        .with(options.toArray())
+                        .with("--dry-run"));
     }
 
-    private String advice(WriteSearch.Summary all) {
-        List<String> rollback = rollback(all.firstMs());
+    private Advice advice(WriteSearch.Summary all) {
+        Optional<AdvisedCommand> rollback = rollback(all.firstMs());
         if (rollback.isEmpty()) {
-            return "The time before the first match cannot be restored; a later --since leaves that match out\n";
+            return Advice.of(
+                    "The time before the first match cannot be restored; a later --since leaves that match out\n");
         }
-        var text = new StringBuilder();
+        var text = new Advice.Builder();
         if (all.changesKeys()) {
             text.append("To undo all matching writes, and change no other key:\n  ")
-                    .append(ShellWords.line(undo(all.firstMs(), all)))
+                    .append(undo(all.firstMs(), all).orElseThrow())
                     .append(
                             all.onlyDeletes()
                                     ? "\nA key that exists again stays as it is; --merge instead of --only-missing overwrites it.\n"
@@ -140,11 +149,12 @@ public record HistoryResult(
         }
         if (pattern == null) {
             text.append("To take all data back to just before the first match:\n  ")
-                    .append(ShellWords.line(rollback))
+                    .append(rollback.get())
                     .append(
                             "\nThat loses every later write, to all keys. Stop the clients first.\n");
         }
-        return text
-                + "Keys that have expired since do not come back. Without --context or --seed, the target is the local cluster.\n";
+        return text.append(
+                        "Keys that have expired since do not come back. Without --context or --seed, the target is the local cluster.\n")
+                .build();
     }
 }

@@ -1,10 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.remedy;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.AdviceCodec;
+
+import dev.dunlin.base.advice.AdvisedCommand;
+
+import dev.dunlin.base.advice.Advice;
+
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import dev.dunlin.base.advice.ShellWords;
+import dev.dunlin.controlplane.v1.ClusterStatus;
 import dev.dunlin.controlplane.v1.Event;
 import dev.dunlin.controlplane.v1.Finding;
+import dev.dunlin.controlplane.v1.Plan;
+import dev.dunlin.controlplane.v1.WorkflowError;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -15,17 +27,10 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /// Completes the advice in every reply of a control plane, before a command sees it.
 public record ReplyRemedies(Remedies remedies) implements ClientInterceptor {
-    /// Other fields may have a user's text, such as a key or a reason.
-    private static final Set<String> ADVICE_FIELDS =
-            Set.of("next_command", "state_now", "warnings", "upkeep", "stall_reason");
-
-    /// In an event, the user's text follows.
-    private static final String REASON = "; reason: ";
-
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(
             MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
@@ -48,30 +53,62 @@ public record ReplyRemedies(Remedies remedies) implements ClientInterceptor {
 
     private Message complete(Message message) {
         // Reflection takes long at its first use, and most replies have no advice.
-        if (!message.toByteString().toStringUtf8().contains("clusterctl")) {
+        if (!message.toByteString().toStringUtf8().contains(Advice.PROGRAM)) {
             return message;
         }
-        if (message instanceof Finding finding) {
-            return completeFinding(finding);
-        }
-        if (message instanceof Event event) {
-            String[] parts = event.getText().split(REASON, 2);
-            parts[0] = remedies.inText(parts[0]);
-            return event.toBuilder().setText(String.join(REASON, parts)).build();
-        }
-        Message.Builder completed = message.toBuilder();
+        Message.Builder completed =
+                switch (message) {
+                    case Finding finding -> completeFinding(finding);
+                    case Event event -> completeEvent(event);
+                    case Plan plan ->
+                            plan.toBuilder()
+                                    .clearWarnings()
+                                    .addAllWarnings(
+                                            plan.getWarningsList().stream()
+                                                    .map(text ->
+                                                            sentence(text, plan.getAdviceList()))
+                                                    .toList());
+                    case WorkflowError error ->
+                            error.toBuilder()
+                                    .setText(sentence(error.getText(), error.getAdviceList()))
+                                    .setNextCommand(
+                                            sentence(
+                                                    error.getNextCommand(), error.getAdviceList()));
+                    case ClusterStatus status ->
+                            status.toBuilder()
+                                    .setUpkeep(
+                                            sentence(status.getUpkeep(), status.getAdviceList()));
+                    default -> message.toBuilder();
+                };
         message.getAllFields()
-                .forEach((field, value) -> completed.setField(field, completeField(field, value)));
+                .forEach((field, value) -> {
+                    if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+                        completed.setField(field, completeParts(value));
+                    }
+                });
         return completed.build();
     }
 
-    private Object completeField(FieldDescriptor field, Object value) {
-        return switch (value) {
-            case Message part -> complete(part);
-            case List<?> list -> list.stream().map(item -> completeField(field, item)).toList();
-            case String text when ADVICE_FIELDS.contains(field.getName()) -> remedies.inText(text);
-            default -> value;
-        };
+    private Object completeParts(Object value) {
+        return value instanceof List<?> list
+                ? list.stream().map(this::completeParts).toList()
+                : complete((Message) value);
+    }
+
+    private String sentence(String text, List<String> encoded) {
+        return remedies.sentence(AdviceCodec.decode(text, encoded));
+    }
+
+    /// Events are stored as text, much of which is a user's. Only one kind has advice, at its end.
+    private Event.Builder completeEvent(Event event) {
+        AdvisedCommand list = clusterctl("set-aside list");
+        String text = event.getText();
+        return event.getKind().equals("SET_ASIDE") && text.endsWith(list.text())
+                ? event.toBuilder()
+                        .setText(
+                                text.substring(0, text.length() - list.text().length())
+                                        + remedies.sentence(list))
+                : event.toBuilder();
     }
 
     /// A standby's follower sends the same report to both clusters, so the checked one need not be its own.
@@ -80,38 +117,47 @@ public record ReplyRemedies(Remedies remedies) implements ClientInterceptor {
                 new Route(Map.of("--seed", "FOLLOWER_SEED"), true),
                 new Route(Map.of("--seed", "FOLLOWER_FROM"), true),
                 remedies.commands(),
-                List::of);
+                List::of,
+                UnaryOperator.identity());
     }
 
-    private Finding completeFinding(Finding finding) {
-        List<String> words = remedies.inArguments(finding.getRemedyArgumentsList());
-        boolean reported = finding.getObject().startsWith("standby follower");
-        boolean quoted =
-                finding.getId().startsWith("STANDBY")
-                        && finding.getEvidence().contains("its follower");
+    private Finding.Builder completeFinding(Finding finding) {
+        // The evidence of these findings quotes a follower. The first word of the object is the
+        // name of its service.
+        boolean reported =
+                finding.getId().equals("FOLLOWER_FAILING")
+                        && !finding.getObject().startsWith("archive");
+        boolean quoted = reported || finding.getId().startsWith("STANDBY");
+        List<String> encoded = finding.getAdviceList();
         String evidence =
-                (reported || quoted ? ofFollower() : remedies).inText(finding.getEvidence());
-        String note = (reported ? ofFollower() : remedies).inText(finding.getNote());
+                (quoted ? ofFollower() : remedies)
+                        .sentence(AdviceCodec.decode(finding.getEvidence(), encoded));
+        String note =
+                (reported ? ofFollower() : remedies)
+                        .sentence(AdviceCodec.decode(finding.getNote(), encoded));
         if ((evidence + note).contains("--seed FOLLOWER_")) {
             note +=
                     (note.isEmpty() ? "" : "; ")
                             + "FOLLOWER_SEED is that follower's own cluster, and FOLLOWER_FROM the other one";
         }
-        if (remedies.lacksLogin(words)) {
-            note +=
-                    (note.isEmpty() ? "" : "; ")
-                            + "add --password-file and --node-tls-ca if the nodes need them";
+        Finding.Builder completed = finding.toBuilder().setEvidence(evidence);
+        List<String> given = finding.getRemedyArgumentsList();
+        if (given.isEmpty()) {
+            // Control planes of earlier releases send no arguments.
+            completed.setRemedy(remedies.sentence(Advice.relayed(finding.getRemedy())));
+        } else if (given.size() > 1 && given.getFirst().equals(Advice.PROGRAM)) {
+            AdvisedCommand command = RelayedAdvice.command(given);
+            List<String> words = remedies.words(command);
+            completed
+                    .clearRemedyArguments()
+                    .addAllRemedyArguments(words)
+                    .setRemedy(ShellWords.line(words));
+            if (remedies.lacksLogin(command)) {
+                note +=
+                        (note.isEmpty() ? "" : "; ")
+                                + "add --password-file and --node-tls-ca if the nodes need them";
+            }
         }
-        return finding.toBuilder()
-                .clearRemedyArguments()
-                .addAllRemedyArguments(words)
-                // Control planes of earlier releases send no arguments.
-                .setRemedy(
-                        words.isEmpty()
-                                ? remedies.inText(finding.getRemedy())
-                                : ShellWords.line(words))
-                .setEvidence(evidence)
-                .setNote(note)
-                .build();
+        return completed.setNote(note);
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Adds the connection options to every command that clusterctl advises, so that it can be pasted (ADR 70).
+/// Adds the connection options to every command that clusterctl advises, so that it can be pasted (ADR 115).
 ///
-/// Read [Remedies] first; then [Route], which chooses the options.
+/// Read [Remedies] first; then [Route], which chooses the options. Only [RelayedAdvice] parses sentences.
 @NullMarked
 package dev.dunlin.cli.remedy;
 

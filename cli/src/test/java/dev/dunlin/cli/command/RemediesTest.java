@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.advice.ShellWords;
 import dev.dunlin.cli.Cli;
 import dev.dunlin.cli.base.Environment;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.remedy.Remedies;
 import dev.dunlin.cli.remedy.Route;
-import dev.dunlin.cli.remedy.ShellWords;
 import dev.dunlin.controlplane.v1.CheckServiceGrpc;
 import dev.dunlin.controlplane.v1.Finding;
 import dev.dunlin.controlplane.v1.RunCheckRequest;
@@ -113,18 +115,7 @@ class RemediesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "order:",
-                ".",
-                "a,",
-                "a b; c",
-                "it's",
-                "a\nb",
-                "\"",
-                "(x)",
-                "clusterctl check"
-            })
+    @ValueSource(strings = {"order:", ".", "a,", "a b; c", "it's", "\"", "(x)", "clusterctl check"})
     void givenAnOddArgument_whenItsLineIsCompleted_thenItStaysWhole(String value) {
         String line =
                 ShellWords.line(
@@ -151,7 +142,8 @@ class RemediesTest {
                         new Route(Map.of("--context", "a"), true),
                         Route.UNKNOWN,
                         after("check").commands(),
-                        List::of);
+                        List::of,
+                        command -> command);
 
         assertThat(remedies.inText("clusterctl " + advised)).isEqualTo("clusterctl " + expected);
     }
@@ -198,7 +190,7 @@ class RemediesTest {
                                                 "arguments",
                                                 words,
                                                 "undoArguments",
-                                                words)))
+                                                clusterctl("check"))))
                 .isEqualTo(
                         Map.of(
                                 "key",

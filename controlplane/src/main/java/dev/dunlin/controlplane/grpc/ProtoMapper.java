@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
+import dev.dunlin.base.advice.AdviceCodec;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.HostPort;
@@ -243,6 +245,8 @@ final class ProtoMapper {
                 .setRemedy(finding.remedy().line())
                 .addAllRemedyArguments(finding.remedy().arguments())
                 .setNote(finding.remedy().note())
+                .addAllAdvice(
+                        AdviceCodec.encodeAll(List.of(finding.seen(), finding.remedy().advice())))
                 .build();
     }
 
@@ -254,6 +258,7 @@ final class ProtoMapper {
                         .setHash(plan.hash())
                         .setFingerprint(plan.fingerprint())
                         .addAllWarnings(plan.warnings())
+                        .addAllAdvice(plan.advice())
                         .setSlotsToMove(plan.slotsToMove())
                         .setKeysToMove(plan.keysToMove());
         if (plan.cluster() != null) {
@@ -350,7 +355,8 @@ final class ProtoMapper {
                             .setCode(failure.code())
                             .setText(failure.text())
                             .setStateNow(failure.stateNow())
-                            .setNextCommand(failure.nextCommand()));
+                            .setNextCommand(failure.nextCommand())
+                            .addAllAdvice(failure.advice()));
         }
         return message.build();
     }

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
+import java.util.List;
+
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.AdviceCodec;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.controlplane.v1.ErrorDetail;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import io.grpc.Metadata;
@@ -60,7 +68,7 @@ final class Replies {
                         "INTERNAL",
                         e.toString(),
                         "see the control plane's log",
-                        "clusterctl check"));
+                        clusterctl("check")));
     }
 
     static StatusRuntimeException refusal(Refused refused) {
@@ -78,7 +86,7 @@ final class Replies {
                         refused.code().name(),
                         refused.text(),
                         "nothing was changed",
-                        refused.nextCommand()));
+                        refused.advice()));
     }
 
     /// {@return the refusal for a caller who lacks the role}
@@ -89,10 +97,10 @@ final class Replies {
                         status.getCode().name(),
                         text,
                         "nothing was changed by this call",
-                        nextCommand));
+                        Advice.of(nextCommand)));
     }
 
-    private record ErrorText(String code, String text, String stateNow, String nextCommand) {}
+    private record ErrorText(String code, String text, String stateNow, Advice next) {}
 
     private static StatusRuntimeException refusal(Status status, ErrorText error) {
         var trailers = new Metadata();
@@ -102,7 +110,9 @@ final class Replies {
                         .setCode(error.code)
                         .setText(error.text)
                         .setStateNow(error.stateNow)
-                        .setNextCommand(error.nextCommand)
+                        .setNextCommand(error.next.text())
+                        .addAllAdvice(
+                                AdviceCodec.encodeAll(List.of(Advice.of(error.text), error.next)))
                         .build());
         return status.withDescription(error.text).asRuntimeException(trailers);
     }

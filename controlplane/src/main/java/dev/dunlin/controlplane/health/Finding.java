@@ -1,20 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
+import dev.dunlin.base.advice.Advice;
+
 import java.util.Comparator;
 
 /// A problem that a health check has found.
 ///
 /// @param object what it is about: a node, slots, the cluster
-/// @param evidence what was seen
-
-public record Finding(
-        Check check, Severity severity, String object, String evidence, Remedy remedy) {
+/// @param seen the evidence, which may quote a node or a follower
+public record Finding(Check check, Severity severity, String object, Advice seen, Remedy remedy) {
     /// The worst first, and among equally bad ones a cause before its symptoms.
     static final Comparator<Finding> ORDER =
             Comparator.comparing(Finding::severity)
                     .reversed()
                     .thenComparingInt(finding -> finding.check.rank());
+
+    public Finding(Check check, Severity severity, String object, String evidence, Remedy remedy) {
+        this(check, severity, object, Advice.of(evidence), remedy);
+    }
+
+    /// {@return what was seen, as plain text}
+    public String evidence() {
+        return seen.text();
+    }
 
     /// How bad it is.
     public enum Severity {

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
-import dev.dunlin.base.ShellWord;
+import dev.dunlin.base.advice.Advice;
+
+import dev.dunlin.base.advice.ShellWords;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// What to do about a finding: a command that can be pasted, and words beside it.
 ///
 /// @param arguments empty if no command helps. A word in capitals, such as `HOST:PORT`, stands for the operator's choice
-/// @param note when to run it, or what else to do; may be empty
-public record Remedy(List<String> arguments, String note) {
+/// @param advice when to run it, or what else to do; may be empty
+public record Remedy(List<String> arguments, Advice advice) {
     public static final Remedy NONE = new Remedy(List.of(), "");
     static final Remedy WATCH = clusterctl("status --watch");
 
@@ -18,10 +19,14 @@ public record Remedy(List<String> arguments, String note) {
         arguments = List.copyOf(arguments);
     }
 
+    public Remedy(List<String> arguments, String note) {
+        this(arguments, Advice.of(note));
+    }
+
     /// @param words separated by spaces
     /// @param values one argument each
     public static Remedy clusterctl(String words, Object... values) {
-        return of("clusterctl " + words, values);
+        return new Remedy(Advice.clusterctl(words, values).words(), Advice.of());
     }
 
     public static Remedy of(String words, Object... values) {
@@ -35,15 +40,24 @@ public record Remedy(List<String> arguments, String note) {
 
     /// {@return the same command with further arguments}
     public Remedy with(String... more) {
-        return new Remedy(Stream.concat(arguments.stream(), Stream.of(more)).toList(), note);
+        return new Remedy(Stream.concat(arguments.stream(), Stream.of(more)).toList(), advice);
     }
 
     public Remedy noting(String text) {
         return new Remedy(arguments, text);
     }
 
+    public Remedy noting(Advice text) {
+        return new Remedy(arguments, text);
+    }
+
+    /// {@return the words beside the command, as plain text} To pass them on, use [#advice].
+    public String note() {
+        return advice.text();
+    }
+
     /// {@return the command, quoted for a shell}
     public String line() {
-        return arguments.stream().map(ShellWord::quoted).collect(Collectors.joining(" "));
+        return ShellWords.line(arguments);
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.inventory;
 
-import dev.dunlin.base.ShellWord;
+import dev.dunlin.base.advice.ShellWords;
 import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotSet;
 import java.time.Instant;
@@ -71,7 +71,7 @@ public record Copy(
         return text()
                 + " is newer: "
                 + switch (kind) {
-                    case BACKUP, ARCHIVE -> "load it with --from " + ShellWord.quoted(place);
+                    case BACKUP, ARCHIVE -> "load it with --from " + ShellWords.quoted(place);
                     case STANDBY ->
                             "promote it, or save it with clusterctl backup PLACE --seed "
                                     + (place.isEmpty() ? "HOST:PORT" : place)

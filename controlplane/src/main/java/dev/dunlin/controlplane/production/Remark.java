@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.production;
 
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.health.Finding.Severity;
 import dev.dunlin.controlplane.health.Remedy;
@@ -8,15 +10,23 @@ import dev.dunlin.controlplane.health.Remedy;
 /// A finding of the checklist. It is no [Finding], because plain `check` neither runs nor counts these checks.
 ///
 /// @param id stable
-public record Remark(String id, Severity severity, String object, String evidence, Remedy remedy) {
+public record Remark(String id, Severity severity, String object, Advice seen, Remedy remedy) {
     static final String NOT_CHECKED = "NOT_CHECKED";
+
+    public Remark(String id, Severity severity, String object, String evidence, Remedy remedy) {
+        this(id, severity, object, Advice.of(evidence), remedy);
+    }
+
+    public String evidence() {
+        return seen.text();
+    }
 
     public static Remark of(Finding finding) {
         return new Remark(
                 finding.check().name(),
                 finding.severity(),
                 finding.object(),
-                finding.evidence(),
+                finding.seen(),
                 finding.remedy());
     }
 

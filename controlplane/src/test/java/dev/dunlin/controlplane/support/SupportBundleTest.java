@@ -104,7 +104,8 @@ class SupportBundleTest {
                         0,
                         null,
                         List.of(),
-                        null);
+                        null,
+                        List.of("planted"));
         var order = new Order("planted", "planted", "planted", 0, BackoffLimits.DEFAULT, false);
         var progress = new Progress(0, 1, "planted", 0, 1, 0, 1, 0, 0, null, "planted", null);
         var failure = new Failure("NO_ROOM", "OOM (key 'planted')", "planted", "planted");

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.session;
 
+import dev.dunlin.base.advice.ShellWords;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Environment;
 import dev.dunlin.cli.base.Terminal;
@@ -8,7 +9,6 @@ import dev.dunlin.cli.context.Context;
 import dev.dunlin.cli.context.ContextStore;
 import dev.dunlin.cli.output.Words;
 import dev.dunlin.cli.remedy.Route;
-import dev.dunlin.cli.remedy.ShellWords;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.session;
 
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Connection;
@@ -20,6 +22,7 @@ import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.OutputFormat;
 import dev.dunlin.cli.remedy.Remedies;
 import dev.dunlin.cli.remedy.Route;
+import dev.dunlin.cli.remedy.TypedCommand;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -68,7 +71,14 @@ public final class Session {
         var choice = new ClusterChoice(typed, environment, terminal);
         environment = choice.environment();
         context = choice.context();
-        terminal = terminal.with(new Remedies(choice.own(), choice.partner(), commands, List::of));
+        terminal =
+                terminal.with(
+                        new Remedies(
+                                choice.own(),
+                                choice.partner(),
+                                commands,
+                                List::of,
+                                new TypedCommand(typed)::repeat));
     }
 
     public Connection connect(CommonOptions options) {
@@ -216,6 +226,10 @@ public final class Session {
 
     /// Prints a line that is only for people.
     public void note(String line) {
+        terminal.note(line);
+    }
+
+    public void note(Advice line) {
         terminal.note(line);
     }
 

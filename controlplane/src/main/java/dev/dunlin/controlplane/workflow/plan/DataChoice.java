@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
-import dev.dunlin.base.ShellWord;
+import dev.dunlin.base.advice.ShellWords;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.CopyAge;
 import dev.dunlin.base.cluster.DataLineage;
@@ -93,7 +93,7 @@ final class DataChoice {
                                                     : " has restarted without keys"))
                             + "; start a node that is down if you can, load a backup with --from PLACE, or give their keys up with --accept-data-loss",
                     "clusterctl recover "
-                            + source.map(copy -> "--from " + ShellWord.quoted(copy.place()))
+                            + source.map(copy -> "--from " + ShellWords.quoted(copy.place()))
                                     .orElse("--accept-data-loss"));
         }
         if (request.missing() == Recover.Missing.EMPTY) {
@@ -134,7 +134,7 @@ final class DataChoice {
                             + " is newer than "
                             + Objects.requireNonNull(found.survivor()).text()
                             + "; load it, or recover without it with --accept-data-loss",
-                    "clusterctl recover --from " + ShellWord.quoted(newer.get().place()));
+                    "clusterctl recover --from " + ShellWords.quoted(newer.get().place()));
         }
     }
 

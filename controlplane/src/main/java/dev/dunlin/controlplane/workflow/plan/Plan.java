@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import dev.dunlin.base.advice.AdviceCodec;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.Digests;
 import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.DataPosition;
@@ -29,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// @param metric the load that the plan balances; null for none
 /// @param copies what the nodes have of the shards that a recovery starts; null in an older journal
 /// @param cluster the one that it was made for; null for a creation, and if the cluster had no identity
+/// @param advice the typed form of the warnings; null in an older journal
 public record Plan(
         Kind kind,
         String fingerprint,
@@ -40,7 +45,8 @@ public record Plan(
         long bytesToMove,
         @Nullable Metric metric,
         List<Copy> copies,
-        @Nullable ClusterIdentity cluster) {
+        @Nullable ClusterIdentity cluster,
+        List<String> advice) {
     // Rough rates of atomic slot migration on a small machine. ProgressMeter measures the real
     // ones.
     private static final double SECONDS_PER_MOVE = 0.5;
@@ -52,6 +58,7 @@ public record Plan(
         steps = List.copyOf(steps);
         shards = List.copyOf(shards);
         warnings = List.copyOf(warnings);
+        advice = List.copyOf(Objects.requireNonNullElse(advice, List.of()));
         copies = List.copyOf(Objects.requireNonNullElse(copies, List.of()));
     }
 
@@ -125,23 +132,35 @@ public record Plan(
                 0,
                 null,
                 List.of(),
-                null);
+                null,
+                AdviceCodec.encodeAll(warnings.stream().map(Advice::of).toList()));
     }
 
     /// {@return the same plan with other steps, and so with another hash}
     public Plan withSteps(List<Step> changed) {
-        return of(kind, fingerprint, changed, shards, warnings, keysToMove)
+        return of(kind, fingerprint, changed, shards, List.of(), keysToMove)
+                .advising(typedWarnings())
                 .withLoad(metric, keysToMove, bytesToMove)
                 .withCopies(copies)
                 .madeFor(cluster);
     }
 
     public Plan withWarnings(List<String> more) {
-        return with(Stream.concat(warnings.stream(), more.stream()).toList(), copies, cluster);
+        return advising(more.stream().map(Advice::of).toList());
+    }
+
+    /// {@return the plan with further warnings, which may have commands}
+    public Plan advising(List<? extends Advice> more) {
+        return with(
+                Stream.concat(typedWarnings().stream(), more.stream()).toList(), copies, cluster);
+    }
+
+    public List<Advice> typedWarnings() {
+        return warnings.stream().map(warning -> AdviceCodec.decode(warning, advice)).toList();
     }
 
     public Plan withCopies(List<Copy> found) {
-        return with(warnings, found, cluster);
+        return with(typedWarnings(), found, cluster);
     }
 
     public Plan withLoad(@Nullable Metric balanced, long keys, long bytes) {
@@ -156,27 +175,29 @@ public record Plan(
                 bytes,
                 balanced,
                 copies,
-                cluster);
+                cluster,
+                advice);
     }
 
     public Plan madeFor(@Nullable ClusterIdentity identity) {
-        return with(warnings, copies, identity);
+        return with(typedWarnings(), copies, identity);
     }
 
     private Plan with(
-            List<String> allWarnings, List<Copy> found, @Nullable ClusterIdentity identity) {
+            List<Advice> allWarnings, List<Copy> found, @Nullable ClusterIdentity identity) {
         return new Plan(
                 kind,
                 fingerprint,
                 steps,
                 shards,
-                allWarnings,
+                allWarnings.stream().map(Advice::text).toList(),
                 keysToMove,
                 hash,
                 bytesToMove,
                 metric,
                 found,
-                identity);
+                identity,
+                AdviceCodec.encodeAll(allWarnings));
     }
 
     /// {@return a sentence that says so, if `now` is another cluster than the one that the plan was made for}

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.controlplane.nodeclient.NodeException;
 
 /// A change was refused before it started. Nothing has happened to the cluster.
@@ -26,21 +28,30 @@ public final class Refused extends Exception {
     }
 
     private final Code code;
-    private final String nextCommand;
+    private final transient Advice next;
 
-    public Refused(Code code, String text, String nextCommand) {
+    public Refused(Code code, String text, String next) {
+        this(code, text, Advice.of(next));
+    }
+
+    public Refused(Code code, String text, Advice next) {
         super(text);
         this.code = code;
-        this.nextCommand = nextCommand;
+        this.next = next;
     }
 
     public Code code() {
         return code;
     }
 
-    /// {@return the command to run next; never empty}
+    /// {@return what to do next; never empty}
+    public Advice advice() {
+        return next;
+    }
+
+    /// {@return the same as plain text} To pass it on, use [#advice].
     public String nextCommand() {
-        return nextCommand;
+        return next.text();
     }
 
     /// {@return the message; never null}

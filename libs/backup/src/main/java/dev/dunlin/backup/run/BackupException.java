@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.run;
 
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.service.Problem;
 import java.io.IOException;
 
@@ -23,11 +25,21 @@ public final class BackupException extends IOException {
     }
 
     private final Kind kind;
-    private final String next;
+    private final transient Advice what;
+    private final transient Advice next;
 
     public BackupException(Kind kind, String what, String next) {
-        super(what);
+        this(kind, what, Advice.of(next));
+    }
+
+    public BackupException(Kind kind, String what, Advice next) {
+        this(kind, Advice.of(what), next);
+    }
+
+    public BackupException(Kind kind, Advice what, Advice next) {
+        super(what.text());
         this.kind = kind;
+        this.what = what;
         this.next = next;
     }
 
@@ -47,15 +59,25 @@ public final class BackupException extends IOException {
     }
 
     public Problem problem() {
-        return new Problem(Problem.Kind.ERROR, String.valueOf(getMessage()), next);
+        return new Problem(Problem.Kind.ERROR, what, next);
     }
 
     public Kind kind() {
         return kind;
     }
 
+    /// {@return the message, with the commands that it has}
+    public Advice what() {
+        return what;
+    }
+
     /// {@return the next step}
-    public String next() {
+    public Advice advice() {
         return next;
+    }
+
+    /// {@return the next step as plain text} To pass it on, use [#advice].
+    public String next() {
+        return next.text();
     }
 }

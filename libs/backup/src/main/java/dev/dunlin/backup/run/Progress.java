@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.run;
 
+import dev.dunlin.base.advice.Advice;
+
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// The progress of a backup, restore or import, for display.
 ///
@@ -24,14 +27,19 @@ public final class Progress {
         }
     }
 
-    private final Consumer<String> notes;
+    private final Consumer<Advice> notes;
     private final Notices notices = new Notices(this);
     private volatile Phase phase = new Phase("connecting", 0);
     private volatile String detail = "";
 
     /// @param notes receives lines that the user must not miss
     public Progress(Consumer<String> notes) {
-        this.notes = notes;
+        this(notes, Advice::text);
+    }
+
+    /// @param sentence adds the connection options to the commands in a line
+    public Progress(Consumer<String> notes, Function<Advice, String> sentence) {
+        this.notes = line -> notes.accept(sentence.apply(line));
     }
 
     public Phase begin(String name, long total) {
@@ -58,6 +66,10 @@ public final class Progress {
     }
 
     public void note(String line) {
+        note(Advice.of(line));
+    }
+
+    public void note(Advice line) {
         notes.accept(line);
     }
 }

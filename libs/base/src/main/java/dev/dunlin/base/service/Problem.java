@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.service;
 
+import java.util.List;
+
+import dev.dunlin.base.advice.AdviceCodec;
+
+import dev.dunlin.base.advice.AdvisedCommand;
+
+import dev.dunlin.base.advice.Advice;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.base.cluster.Fields;
@@ -10,9 +18,9 @@ import java.util.stream.Stream;
 
 /// Something that an operator should know about a follower or a rehearsal.
 ///
-/// @param next the next step; may be empty
+/// @param advice the next step; may be empty
 /// @param code [Code#NONE] unless its kind is [Kind#ERROR]
-public record Problem(Kind kind, String what, String next, Code code) {
+public record Problem(Kind kind, Advice statement, Advice advice, Code code) {
     /// How the texts of [Code#BOTH_ACTIVE] begin.
     public static final String BOTH_ACTIVE = "both clusters accept writes";
 
@@ -56,32 +64,71 @@ public record Problem(Kind kind, String what, String next, Code code) {
         this(kind, what, next, Code.NONE);
     }
 
-    /// The texts may quote other servers, and reach terminals. So each becomes one line of a limited length.
-    public Problem {
-        what = line(what);
-        next = line(next);
+    public Problem(Kind kind, String what, String next, Code code) {
+        this(kind, Advice.of(what), Advice.of(next), code);
     }
 
-    private static String line(String text) {
-        String cut =
-                text.length() <= CHARACTERS_MAX
-                        ? text
-                        : text.substring(0, CHARACTERS_MAX - 3) + "...";
-        return cut.replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", " ");
+    public Problem(Kind kind, Advice what, Advice next) {
+        this(kind, what, next, Code.NONE);
+    }
+
+    /// The texts may quote other servers, and reach terminals. So each becomes one line of a limited length.
+    public Problem {
+        statement = line(statement);
+        advice = line(advice);
+    }
+
+    /// {@return the statement as plain text}
+    public String what() {
+        return statement.text();
+    }
+
+    /// {@return the next step as plain text}
+    public String next() {
+        return advice.text();
+    }
+
+    /// It cuts between commands, because half of one might do something else.
+    private static Advice line(Advice whole) {
+        var kept = new Advice.Builder();
+        int room = CHARACTERS_MAX;
+        for (Advice part : whole.parts()) {
+            String text = part.text().replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", " ");
+            if (whole.text().length() > CHARACTERS_MAX && text.length() > room - 3) {
+                return kept.append(
+                                part instanceof AdvisedCommand ? "" : text.substring(0, room - 3))
+                        .append("...")
+                        .build();
+            }
+            kept.append(text.equals(part.text()) ? part : text);
+            room -= text.length();
+        }
+        return kept.build();
     }
 
     /// {@return both texts, for people}
+    public Advice message() {
+        return advice.isEmpty() ? statement : Advice.of(statement, ". Next: ", advice);
+    }
+
     public String sentence() {
-        return next.isEmpty() ? what : what + ". Next: " + next;
+        return message().text();
+    }
+
+    /// {@return whether it may advise a command}
+    public boolean hasCommands() {
+        return message().parts().stream().anyMatch(part -> !(part instanceof Advice.Text));
     }
 
     /// A standby's follower reports to both clusters, so its commands may be meant for the other one.
     public String whatWithoutAdvice() {
-        return what.split("Next:|clusterctl ", 2)[0].replaceFirst("[.;: ]+$", "");
+        return what().split("Next:|" + Advice.PROGRAM + " ", 2)[0].replaceFirst("[.;: ]+$", "");
     }
 
     /// A kind of a later release counts as an error.
-    static Problem parse(String text) {
+    ///
+    /// @param typed as for [AdviceCodec#decode]
+    static Problem parse(String text, List<String> typed) {
         String[] parts = Fields.split(text, "/", 3);
         String what = URLDecoder.decode(parts[1], UTF_8);
         // Followers of 1.1.0 send no code, and nodes of 1.1.0 drop it.
@@ -91,8 +138,8 @@ public record Problem(Kind kind, String what, String next, Code code) {
                         .filter(known -> known.word.equals(parts[0]))
                         .findAny()
                         .orElse(Kind.ERROR),
-                what,
-                URLDecoder.decode(parts[2], UTF_8),
+                AdviceCodec.decode(what, typed),
+                AdviceCodec.decode(URLDecoder.decode(parts[2], UTF_8), typed),
                 Stream.of(Code.values())
                         .filter(known -> known.word.equals(parts[0]))
                         .findAny()
@@ -102,8 +149,8 @@ public record Problem(Kind kind, String what, String next, Code code) {
     String encode() {
         return (code == Code.NONE ? kind.word : code.word)
                 + "/"
-                + URLEncoder.encode(what, UTF_8)
+                + URLEncoder.encode(what(), UTF_8)
                 + "/"
-                + URLEncoder.encode(next, UTF_8);
+                + URLEncoder.encode(next(), UTF_8);
     }
 }

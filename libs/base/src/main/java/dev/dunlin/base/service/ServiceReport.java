@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.service;
 
+import dev.dunlin.base.advice.AdviceCodec;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.Fields;
 import java.util.List;
 import java.util.function.Function;
@@ -83,11 +87,12 @@ public record ServiceReport(
     /// @throws IllegalArgumentException if it is not a text of [#encode]
     public static ServiceReport parse(String text) {
         Fields fields = Fields.parse(text);
+        List<String> typed = fields.all("advice", advice -> advice);
         return new ServiceReport(
                 named(Service.values(), Service::word, fields.text("service")),
                 fields.text("process"),
                 named(State.values(), State::word, fields.text("state")),
-                fields.all("problem", Problem::parse),
+                fields.all("problem", problem -> Problem.parse(problem, typed)),
                 new Result(
                         fields.number("restored"),
                         fields.number("duration"),
@@ -103,14 +108,22 @@ public record ServiceReport(
 
     /// {@return one line of ASCII} It has no comma, so clients that parse INFO leave it as it is.
     public String encode() {
-        return new Fields()
-                .add("service", service.word)
-                .add("process", process)
-                .add("state", state.word)
-                .add("restored", result.restoredMs)
-                .add("duration", result.durationMs)
-                .add("keys", result.keys)
-                .addAll("problem", problems.stream().map(Problem::encode).toList())
-                .toString();
+        Fields fields =
+                new Fields()
+                        .add("service", service.word)
+                        .add("process", process)
+                        .add("state", state.word)
+                        .add("restored", result.restoredMs)
+                        .add("duration", result.durationMs)
+                        .add("keys", result.keys)
+                        .addAll("problem", problems.stream().map(Problem::encode).toList());
+        String plain = fields.toString();
+        List<Advice> texts =
+                problems.stream()
+                        .flatMap(problem -> Stream.of(problem.statement(), problem.advice()))
+                        .toList();
+        String typed = fields.addAll("advice", AdviceCodec.encodeAll(texts)).toString();
+        // Nodes refuse a longer report. Those of earlier releases drop the typed form.
+        return typed.length() < TEXT_BYTES_MAX ? typed : plain;
     }
 }

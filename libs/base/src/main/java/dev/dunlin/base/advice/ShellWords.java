@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.cli.remedy;
+package dev.dunlin.base.advice;
 
 import java.util.List;
 import java.util.stream.Collectors;
@@ -13,7 +13,7 @@ public final class ShellWords {
         return words.stream().map(ShellWords::quoted).collect(Collectors.joining(" "));
     }
 
-    private static String quoted(String word) {
+    public static String quoted(String word) {
         // Punctuation at the end would be taken for that of a sentence.
         if (word.matches("[\\w./=:,+@-]*([\\w/=+@-]|\\.\\.\\.)")) {
             return word;
