@@ -212,6 +212,8 @@ public final class RestartLossRules {
         if (previous != null && previous.role == Role.SERVING && previous.changes != tick.changes) {
             write = new Write(previous.unixMs, tick.position);
         }
+        // A backup may have the keys of new slots, and older files of this node do not.
+        recordDue |= previous != null && !previous.slots.containsAll(tick.slots);
         // After the clock was set back, later writes have earlier times.
         if (write.unixMs > tick.unixMs) {
             write = new Write(0, write.position);

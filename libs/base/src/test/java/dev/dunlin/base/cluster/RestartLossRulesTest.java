@@ -20,6 +20,7 @@ class RestartLossRulesTest {
 
     private RestartLossRules rules = new RestartLossRules(List.of());
     private long nowMs = 1_000_000;
+    private SlotSet slots = SLOTS;
     private long keys;
     private long changes;
     private long lastWriteMs;
@@ -34,7 +35,7 @@ class RestartLossRulesTest {
     private void tick(Role role) {
         nowMs += 100;
         var tick =
-                new RestartLossRules.Tick(role, SLOTS, keys, changes, position, successor, nowMs);
+                new RestartLossRules.Tick(role, slots, keys, changes, position, successor, nowMs);
         records += rules.tick(tick) ? 1 : 0;
     }
 
@@ -139,6 +140,20 @@ class RestartLossRulesTest {
         tick(Role.SERVING);
         position = at(5, 400);
         restart(nowMs - 60_000, 4);
+
+        assertThat(lossesOnceItServes()).hasSize(1);
+    }
+
+    @Test
+    void givenSlotsThatHaveJustArrived_whenItRestartsWithoutTheirKeys_thenThatIsALoss() {
+        position = at(5, 1000);
+        write(10);
+        position = at(5, 1500);
+        write(15);
+        slots = SlotSet.parse("0-199");
+        tick(Role.SERVING);
+        position = at(5, 1000);
+        restart(lastWriteMs - 200, 10);
 
         assertThat(lossesOnceItServes()).hasSize(1);
     }
