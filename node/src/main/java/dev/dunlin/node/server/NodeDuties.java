@@ -3,6 +3,7 @@ package dev.dunlin.node.server;
 
 import dev.dunlin.base.feed.FeedStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.node.backup.LastFlush;
 import dev.dunlin.node.client.IdleClients;
 import dev.dunlin.node.client.SlowReaders;
 import dev.dunlin.node.cluster.ClusterMember;
@@ -30,6 +31,8 @@ final class NodeDuties {
         parts.keyspace.feed().onRefusal(() -> demotions.demoted(parts::offer));
         var idleClients = new IdleClients(parts.settings, parts.clients, parts.context.monitors());
         var slowReaders = new SlowReaders(parts.clients::all);
+        var lastFlush =
+                new LastFlush(parts.settings, parts.stateFiles, parts.observation.flushes());
         return new Duties()
                 .add("observation", this::observe)
                 .add("disk space", this::measureDisk)
@@ -43,6 +46,7 @@ final class NodeDuties {
                 .add("the size of commits", parts.commitBatcher::tick)
                 .add("reports to the cluster", parts.clusterOrders::report)
                 .add("the age of the data", this::observeDataAge)
+                .add("the last flush", lastFlush::tick)
                 .add("state files", () -> parts.stateFiles.tick(parts.loop.steadyMs()))
                 .add("moves of keys", parts.migrator::tick)
                 .add("slot migrations", parts.slotMigrator::checkProgress)

@@ -124,6 +124,7 @@ final class BackupCommands {
     /// Forgets what was true of the cluster that this node has left.
     static void forget(CommandContext ctx) {
         ctx.services().lastBackup().forget();
+        ctx.services().observation().flushes().lastOfKeys("");
         ctx.services().knownCopies().forget();
         ctx.services().restartLosses().forget();
         ctx.services().serviceReports().forget();

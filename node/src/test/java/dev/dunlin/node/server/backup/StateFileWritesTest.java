@@ -38,6 +38,21 @@ class StateFileWritesTest {
     }
 
     @Test
+    void givenAFlush_whenTheNodeRestarts_thenItStillReportsItUntilItIsReset() throws Exception {
+        try (Node node = TestNodes.clustered(dir)) {
+            line(node, "FLUSHALL");
+            line(node, "FUNCTION FLUSH");
+            Await.until("it is stored", () -> Files.exists(dir.resolve("nodes.conf.last-flush")));
+        }
+
+        try (Node node = TestNodes.clustered(dir)) {
+            assertThat(TestNodes.info(node, "flush_last")).matches("time=\\d+ .* command=FLUSHALL");
+            line(node, "CLUSTER RESET");
+            assertThat(TestNodes.info(node, "flush_last")).isEmpty();
+        }
+    }
+
+    @Test
     void givenAStateFileThatCannotBeWritten_whenTheCauseIsGone_thenItIsWrittenWithoutAnotherChange()
             throws Exception {
         Path file = dir.resolve("nodes.conf.last-backup");
