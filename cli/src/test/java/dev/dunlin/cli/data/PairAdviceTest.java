@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.data;
 
+import dev.dunlin.base.cluster.Info;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.backup.run.Resources;
@@ -142,6 +143,37 @@ class PairAdviceTest {
         follower.await(
                 "the findings are gone", () -> run("check", "--context", "east").status() == 0);
         assertThat(expect(0, "check", "--context", "east")).doesNotContain("DATA_LOST");
+    }
+
+    @Test
+    @Tag(Repetition.TAG)
+    void givenARestartWithAnOldDump_whenTheStandbysKeysAreLoaded_thenTheLossEnds()
+            throws Exception {
+        TestServers east = named("east", TestServers.ofOneShard(temp, "--save", ""));
+        TestServers west = named("west", TestServers.ofOneShard(temp));
+        Background follower = follow(west, east);
+        east.at(0, "SAVE");
+        east.run("SET a 1");
+        long writtenMs = System.currentTimeMillis();
+        follower.await(
+                "the standby has reported that write",
+                () ->
+                        Info.number(
+                                        Info.parse(east.at(0, "INFO", "cluster")),
+                                        "standby_until_ms",
+                                        0)
+                                > writtenMs);
+        east.kill();
+        east.restart();
+        awaitFailedCheck(follower, "east", "SOURCE_LACKS_WRITES");
+        assertThat(run("check", "--context", "east").out()).contains("DATA_LOST");
+
+        List<List<String>> steps = commands(expect(0, "standby", "status", "--context", "east"));
+        expect(0, steps.get(0));
+        expect(0, steps.get(1));
+
+        assertThat(east.run("GET a")).isEqualTo("1");
+        assertThat(run("check", "--context", "east").out()).doesNotContain("DATA_LOST");
     }
 
     @Test

@@ -19,10 +19,10 @@ final class RestartLossChecks {
 
     /// The latest loss comes first, because a key that is added first stays. A cache gets one note for each node.
     static List<Finding> run(Inventory inventory) {
-        boolean standby = inventory.hasStandby();
         var findings = new ArrayList<Finding>();
         var noted = new HashSet<String>();
         for (LostWrites lost : inventory.lostWrites()) {
+            boolean standby = inventory.standbyMayPrecede(lost.loss().restartMs());
             boolean expected = lost.loss().expected() && lost.source().isEmpty() && !standby;
             if (!expected || noted.add(lost.node().name())) {
                 findings.add(finding(lost, expected, standby));
@@ -96,9 +96,9 @@ final class RestartLossChecks {
                 .orElse(restore(lost.loss(), "PLACE/NAME", true))
                 .with("--match", "PATTERN", "--dry-run")
                 .noting(
-                        "the missing keys are back, but "
+                        "the cluster now has every key of the copy, but "
                                 + lost.loss().keptKeys()
-                                + " of the copy's keys kept their present values, which may lack lost updates."
+                                + " of them kept their present values, which may lack lost updates."
                                 + " Without --dry-run, this takes the copy's values of the matching keys, and loses any later writes to them."
                                 + " When you have what you need, end this finding with "
                                 + accept.line());

@@ -191,6 +191,14 @@ public final class Inventory {
                                 || FeedStatus.of(info).answer() == PartnerAnswer.HAS_DATA);
     }
 
+    /// {@return whether the standby may have writes that were lost at this Unix time} It has none once it follows the source again.
+    public boolean standbyMayPrecede(long unixMs) {
+        return hasStandby()
+                && infos.stream()
+                        .flatMap(info -> FollowerNote.standbyOf(info).stream())
+                        .noneMatch(note -> note.untilMs() > unixMs);
+    }
+
     /// {@return what nodes have lost in restarts, the latest first}
     public List<LostWrites> lostWrites() {
         return LostWrites.of(snapshot, setAside(), stored());

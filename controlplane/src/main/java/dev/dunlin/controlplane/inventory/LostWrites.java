@@ -19,6 +19,8 @@ import java.util.stream.Stream;
 /// @param absent the other nodes of its shard that do not answer. Their files may have the writes
 public record LostWrites(
         ClusterNode node, RestartLoss loss, List<Copy> copies, List<ClusterNode> absent) {
+    private static final long SAME_DATA_MS = 1000;
+
     /// {@return the losses of all nodes, the latest first}
     ///
     /// @param setAside the copies that nodes have set aside
@@ -53,10 +55,22 @@ public record LostWrites(
                         loss.backups().map(backup -> ofBackup(loss, backup)),
                         setAside.stream()
                                 .filter(copy -> copy.slots().intersects(loss.slots()))
-                                .filter(copy -> copy.keys() != 0 && loss.mayBeIn(copy.timeMs())))
+                                .filter(copy -> mayHaveMore(copy, loss)))
                 .flatMap(copies -> copies)
                 .sorted(Comparator.comparingLong(Copy::timeMs).reversed())
                 .toList();
+    }
+
+    /// Two nodes that have stored the same data may give it slightly different times, so offsets or the size must tell them apart.
+    private static boolean mayHaveMore(Copy setAside, RestartLoss loss) {
+        boolean likeTheFiles =
+                setAside.coverage() instanceof Coverage.Unknown
+                        && setAside.keys() == loss.keysLoaded()
+                        && setAside.timeMs() - loss.filesMs() < SAME_DATA_MS;
+        return setAside.keys() != 0
+                && loss.mayBeIn(setAside.timeMs())
+                && !(setAside.coverage() instanceof Coverage.Whole)
+                && !likeTheFiles;
     }
 
     /// Later backups in that location lack the writes, so the copy has the name of this one.

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
+import dev.dunlin.base.cluster.DataLineage;
+import dev.dunlin.base.cluster.LogPosition;
+import dev.dunlin.base.cluster.SetAsideCopy;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -82,6 +87,56 @@ class RestartLossAdviceTest {
 
         assertThat(remedy.arguments()).isEmpty();
         assertThat(remedy.note()).contains("first start 192.0.2.2:6379", "restore /backups/");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "50100, 5, '', false",
+        "50100, 6, '', true",
+        "52000, 5, '', true",
+        "52000, 6, a@700, false",
+        "50100, 5, a@701, true"
+    })
+    void givenACopyThatIsSetAside_whenChecked_thenItIsAdvisedOnlyIfItMayHaveMoreThanTheFiles(
+            long dataMs, long keys, String position, boolean advised) {
+        var copy =
+                new SetAsideCopy(
+                        "replaced-1",
+                        SetAsideCopy.REPLACED,
+                        101_000,
+                        dataMs,
+                        keys,
+                        1,
+                        SlotSet.ALL,
+                        position.isEmpty() ? null : LogPosition.parse(position));
+        info.put(SetAsideCopy.FIELD_PREFIX + 0, copy.toString());
+        info.put(DataLineage.FIELD, "history=b@900;history=a@700");
+
+        Finding finding =
+                finding(
+                        new RestartLoss(
+                                100_000,
+                                SlotSet.ALL,
+                                50_000,
+                                9,
+                                95_000,
+                                5,
+                                true,
+                                List.of(),
+                                0,
+                                false));
+
+        assertThat(finding.remedy().line().contains("set-aside merge")).isEqualTo(advised);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"99000, standby status", "120000, accept-data-loss"})
+    void givenAStandby_whenChecked_thenItIsAdvisedOnlyUntilItFollowsAgain(
+            long untilMs, String advice) {
+        info.put("standby_role", "active");
+        info.put("standby_until_ms", Long.toString(untilMs));
+
+        assertThat(finding(loss(false)).remedy().line()).contains(advice);
     }
 
     @Test
