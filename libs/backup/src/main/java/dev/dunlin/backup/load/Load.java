@@ -346,13 +346,11 @@ public final class Load {
                 }
             }
         }
-        LoadedLibraries.conflictsByName(
+        LoadedLibraries.conflicts(
                         inputs.stream().map(Input::name).toList(),
-                        dryRuns.stream().map(DryRunOutput::libraries).toList())
-                .forEach((library, warning) -> {
-                    trial.tally().losses().add(Losses.Kind.LIBRARY_VERSIONS, library);
-                    progress.note(warning);
-                });
+                        dryRuns.stream().map(DryRunOutput::libraries).toList(),
+                        trial.tally().losses())
+                .forEach(progress::note);
         boolean hasLog = purpose == Purpose.COPY && trial.tally().commands().sum() > 0;
         var memory =
                 new MemoryCheck(

@@ -109,13 +109,9 @@ final class LoadedLibraries {
     ///
     /// @param inputs their names
     /// @param libraries those of each input, in the same order
-    static Collection<String> conflicts(List<String> inputs, List<LoadedLibraries> libraries) {
-        return conflictsByName(inputs, libraries).values();
-    }
-
-    /// Same, by the name of the library.
-    static Map<String, String> conflictsByName(
-            List<String> inputs, List<LoadedLibraries> libraries) {
+    /// @param losses gets the names of those libraries
+    static Collection<String> conflicts(
+            List<String> inputs, List<LoadedLibraries> libraries, Losses losses) {
         Map<String, Integer> firstInput = new HashMap<>();
         Map<String, String> warnings = new TreeMap<>();
         for (int i = 0; i < inputs.size(); i++) {
@@ -136,6 +132,7 @@ final class LoadedLibraries {
                 }
             }
         }
-        return warnings;
+        warnings.keySet().forEach(name -> losses.add(Losses.Kind.LIBRARY_VERSIONS, name));
+        return warnings.values();
     }
 }

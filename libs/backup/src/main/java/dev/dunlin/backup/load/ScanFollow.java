@@ -163,7 +163,8 @@ final class ScanFollow {
                         shards.all().stream()
                                 .map(shard -> shard.shard().address().toString())
                                 .toList(),
-                        now)
+                        now,
+                        pass.tally().losses())
                 .forEach(progress::note);
         try (var out = new Pipelines(pass.target())) {
             for (List<byte[]> command : commands) {
