@@ -181,7 +181,7 @@ public final class Testbed {
         String rewriteBytesMin = "";
         String savePoints = "";
         for (Pod pod : shard) {
-            rewriteBytesMin = pod.configure(REWRITE_MIN, Long.toString(Long.MAX_VALUE));
+            rewriteBytesMin = pod.configure(REWRITE_MIN, "1000gb");
             savePoints = pod.configure("save", "");
         }
         filling.run();
