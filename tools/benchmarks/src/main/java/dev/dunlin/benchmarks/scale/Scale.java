@@ -373,14 +373,18 @@ public final class Scale implements Callable<Integer> {
             throws IOException, InterruptedException {
         Group.Memory memory = run.group().memory();
         if (memory == null) {
-            return deploy(run.variant(), podBytes());
+            return deploy(run.variant(), podBytes(), List.of());
         }
-        Deployment deployment = deploy(run.variant(), memory.limitBytes());
+        // The chart refuses its usual maxmemory at small limits, and this one is replaced anyway.
+        List<String> values = List.of("memory.maxmemoryPercent=20");
+        Deployment deployment = deploy(run.variant(), memory.limitBytes(), values);
         // Redis gets the same value.
         var dunlin = new Variant(Server.DUNLIN, Durability.ASYNC, 1);
         long maxmemoryBytes =
                 fittingMaxmemoryBytes(
-                        deployment.dunlin() ? deployment : deploy(dunlin, memory.limitBytes()),
+                        deployment.dunlin()
+                                ? deployment
+                                : deploy(dunlin, memory.limitBytes(), values),
                         parent);
         progress(run.deployment() + ": maxmemory is " + (maxmemoryBytes >> 20) + " MB");
         return deployment.with("maxmemory " + maxmemoryBytes);
@@ -398,22 +402,22 @@ public final class Scale implements Callable<Integer> {
             if (probe.ask("INFO", "memory").contains("maxmemory_fitting:")) {
                 return probe.number("memory", "maxmemory_fitting");
             }
-            progress(
-                    "this version does not report maxmemory_fitting, so the chart's maxmemory stays");
-            return dunlin.settings().maxmemoryBytes();
+            progress("this version does not report maxmemory_fitting, so it gets 60% of the limit");
+            return dunlin.settings().limitBytes() * 6 / 10;
         } finally {
             sandbox.destroy();
             Runtime.getRuntime().removeShutdownHook(onSignal);
         }
     }
 
-    private Deployment deploy(Variant variant, long limitBytes)
+    private Deployment deploy(Variant variant, long limitBytes, List<String> chartValues)
             throws IOException, InterruptedException {
         boolean dunlin = variant.server() == Server.DUNLIN;
         boolean lossless = variant.durability() == Durability.LOSSLESS;
         String program = dunlin ? launcher("dunlin-node") : redis;
         PodSettings settings =
-                PodSettings.render(helm, checkout.toAbsolutePath(), limitBytes, lossless);
+                PodSettings.render(
+                        helm, checkout.toAbsolutePath(), limitBytes, lossless, chartValues);
         // A launcher builds and records its class cache now, outside the limit and the measured
         // time.
         String version = Program.run(program, "--version").strip();

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// What the Helm chart gives a node.
@@ -20,7 +21,8 @@ import java.util.stream.Stream;
 /// @param javaOptions the options of its JVM, beyond those of the image
 public record PodSettings(long limitBytes, List<String> directives, List<String> javaOptions) {
     /// Runs `helm template`, which asks no Kubernetes.
-    public static PodSettings render(String helm, Path checkout, long limitBytes, boolean lossless)
+    public static PodSettings render(
+            String helm, Path checkout, long limitBytes, boolean lossless, List<String> moreValues)
             throws IOException, InterruptedException {
         String memory = (limitBytes >> 20) + "Mi";
         String values =
@@ -37,7 +39,11 @@ public record PodSettings(long limitBytes, List<String> directives, List<String>
                         "scale",
                         chart,
                         "--kube-version=1.31.0",
-                        "--set=" + values,
+                        "--set="
+                                + values
+                                + moreValues.stream()
+                                        .map(value -> "," + value)
+                                        .collect(Collectors.joining()),
                         "--show-only=templates/configmap.yaml",
                         "--show-only=templates/shards.yaml"));
     }
