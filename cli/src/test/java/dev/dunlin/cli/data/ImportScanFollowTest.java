@@ -29,7 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ImportScanFollowTest {
     private static final String READER =
             "ACL SETUSER reader on >secret ~* +ping +info +scan +dump +pttl +pexpiretime +select +function|dump"
-                    + " +cluster|nodes +cluster|info +command|info +client|id +client|tracking +subscribe &__redis__:invalidate";
+                    + " +cluster|nodes +cluster|info +command|info +memory|usage"
+                    + " +client|id +client|tracking +subscribe &__redis__:invalidate";
 
     /// No key of the cases may expire while it is compared.
     private static final Map<String, String> LONGER =

@@ -49,7 +49,8 @@ public final class TargetOptions {
 
     @Option(
             names = "--skip-memory-check",
-            description = "Write even if the data seems not to fit under the target's maxmemory.")
+            description =
+                    "Write even if the data seems not to fit under the target's maxmemory. With import --scan, also read a key that is larger than the source's free memory.")
     boolean skipMemoryCheck;
 
     @Option(

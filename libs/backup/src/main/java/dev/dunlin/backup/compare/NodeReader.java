@@ -5,7 +5,9 @@ import static dev.dunlin.backup.compare.Fingerprint.blob;
 
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.ServerInfo;
-import dev.dunlin.formats.rdb.ValueCommands;
+import dev.dunlin.backup.source.BudgetedLink;
+import dev.dunlin.backup.source.ReadBudgetRules;
+import dev.dunlin.backup.source.ValueSizes;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,13 +24,8 @@ final class NodeReader implements Closeable {
     static final long NO_TTL = -1;
     static final long NO_KEY = -2;
 
-    /// A node holds the replies to a pipeline in its memory.
-    private static final long PIPELINE_BYTES = 4 << 20;
-
     /// What an element is assumed to take, on a server that refuses MEMORY USAGE.
     private static final int ELEMENT_BYTES = 1024;
-
-    private static final long UNKNOWN = -1;
 
     /// A part of a scan.
     record Page(String cursor, List<String> keys) {}
@@ -38,7 +35,7 @@ final class NodeReader implements Closeable {
         final byte[] key;
         String type = "";
         Reading.Expiry expiry = new Reading.Expiry(Reading.NEVER, true);
-        long bytes = UNKNOWN;
+        long bytes = ValueSizes.UNKNOWN;
         @Nullable Reading result;
 
         Item(String key) {
@@ -46,11 +43,12 @@ final class NodeReader implements Closeable {
         }
 
         boolean isLarge() {
-            return bytes > PartSize.BYTES;
+            return bytes > PartReader.BYTES;
         }
     }
 
-    private final Link link;
+    private final BudgetedLink link;
+    private final ValueSizes sizes;
     private final Replies replies;
     private final ReadRate rate;
     private final long wholeBytesMax;
@@ -60,12 +58,12 @@ final class NodeReader implements Closeable {
     private long clockOffsetMs;
     private boolean isDunlin;
     private boolean hasAbsoluteTtls = true;
-    private boolean hasSizes = true;
 
     /// Takes over the connection.
-    NodeReader(Link link, ReadRate rate, long wholeBytesMax, Consumer<String> warnings) {
+    NodeReader(BudgetedLink link, ReadRate rate, long wholeBytesMax, Consumer<String> warnings) {
         this.link = link;
-        this.replies = new Replies(link);
+        this.sizes = new ValueSizes(link);
+        this.replies = new Replies(link.link());
         this.rate = rate;
         this.wholeBytesMax = wholeBytesMax;
         this.warnings = warnings;
@@ -76,7 +74,7 @@ final class NodeReader implements Closeable {
     /// @param asReplica whether the node may answer for its primary; else it redirects after a failover
     void prepare(boolean asReplica) throws IOException {
         long beforeMs = System.currentTimeMillis();
-        ServerInfo info = link.info();
+        ServerInfo info = link.link().info();
         long serverMs = LogPosition.of(info).timeMs();
         clockOffsetMs =
                 serverMs == 0
@@ -87,18 +85,18 @@ final class NodeReader implements Closeable {
         if (asReplica && info.number("cluster_enabled") != 0) {
             replies.accepted("READONLY", link.attempt("READONLY"));
         }
-        if (link.attempt("CLIENT", "NO-TOUCH", "ON") instanceof Link.Refusal) {
-            warnings.accept(
-                    "a server refuses CLIENT NO-TOUCH, so its LRU and LFU eviction counts the comparison as a use of each key");
-        }
     }
 
     String name() {
-        return link.address().toString();
+        return link.link().address().toString();
     }
 
     boolean isAlive() {
-        return link.isAlive();
+        return link.link().isAlive();
+    }
+
+    ReadBudgetRules budget() {
+        return link.rules();
     }
 
     boolean isDunlin() {
@@ -111,7 +109,7 @@ final class NodeReader implements Closeable {
     }
 
     ServerInfo info() throws IOException {
-        return link.info();
+        return link.link().info();
     }
 
     /// {@return whether the node has that database}
@@ -145,7 +143,7 @@ final class NodeReader implements Closeable {
             return Collections.nCopies(keys.size(), false);
         }
         for (String key : keys) {
-            link.send(ValueCommands.words("TYPE", blob(key)));
+            link.send("TYPE", blob(key));
         }
         link.flush();
         List<Boolean> found = new ArrayList<>();
@@ -164,9 +162,9 @@ final class NodeReader implements Closeable {
             return Collections.nCopies(keys.size(), Reading.None.ABSENT);
         }
         List<Item> items = describe(keys);
+        countSizes(items);
         estimateSizes(items);
-        List<Item> pipeline = new ArrayList<>();
-        long pipelineBytes = 0;
+        List<Item> whole = new ArrayList<>();
         for (Item item : items) {
             if (item.result != null) {
                 continue;
@@ -176,18 +174,21 @@ final class NodeReader implements Closeable {
                 item.result = inParts(item, horizonMs);
             } else if (item.bytes > wholeBytesMax) {
                 item.result = unread(item, "it is larger than --whole-value-limit", horizonMs);
+            } else if (!link.allowsWhole(item.bytes)) {
+                item.result = unread(item, "it is larger than the server's free memory", horizonMs);
             } else {
-                pipeline.add(item);
-                // A module's value of unknown size ends the pipeline.
-                pipelineBytes += item.bytes == UNKNOWN ? PIPELINE_BYTES : item.bytes;
-            }
-            if (pipelineBytes >= PIPELINE_BYTES) {
-                dump(pipeline, horizonMs);
-                pipeline.clear();
-                pipelineBytes = 0;
+                whole.add(item);
             }
         }
-        dump(pipeline, horizonMs);
+        long bytesMax = link.rules().pipelineBytes();
+        // A module's value of unknown size is read alone.
+        for (List<Item> pipeline :
+                ReadBudgetRules.groups(
+                        whole,
+                        item -> item.bytes == ValueSizes.UNKNOWN ? bytesMax : item.bytes,
+                        bytesMax)) {
+            dump(pipeline, horizonMs);
+        }
         return items.stream().map(item -> Objects.requireNonNull(item.result)).toList();
     }
 
@@ -195,13 +196,13 @@ final class NodeReader implements Closeable {
     private List<Item> describe(List<String> keys) throws IOException {
         List<Item> items = keys.stream().map(Item::new).toList();
         boolean absolute = hasAbsoluteTtls;
-        boolean sized = hasSizes;
+        boolean sized = sizes.areShown();
         String ttlCommand = absolute ? "PEXPIRETIME" : "PTTL";
         for (Item item : items) {
-            link.send(ValueCommands.words("TYPE", item.key));
-            link.send(ValueCommands.words(ttlCommand, item.key));
+            link.send("TYPE", item.key);
+            link.send(ttlCommand, item.key);
             if (sized) {
-                link.send(ValueCommands.words("MEMORY", "USAGE", item.key));
+                sizes.sendEstimate(item.key);
             }
         }
         link.flush();
@@ -216,11 +217,7 @@ final class NodeReader implements Closeable {
             } else {
                 item.type = replies.accepted("TYPE", type).toString();
                 setTtl(item, replies.number(replies.accepted(ttlCommand, ttl)), absolute);
-                if (size instanceof Link.Refusal) {
-                    hasSizes = false;
-                } else if (!size.equals("")) {
-                    item.bytes = replies.number(size);
-                }
+                item.bytes = Math.max(ValueSizes.UNKNOWN, sizes.of(size));
             }
         }
         if (absolute == hasAbsoluteTtls) {
@@ -242,12 +239,32 @@ final class NodeReader implements Closeable {
         }
     }
 
+    private void countSizes(List<Item> items) throws IOException {
+        List<Item> doubtful =
+                items.stream()
+                        .filter(item -> item.result == null && !item.type.equals("string"))
+                        .filter(item -> ValueSizes.needsCount(item.bytes))
+                        .toList();
+        for (List<Item> group :
+                ReadBudgetRules.groups(
+                        doubtful, item -> item.bytes, ValueSizes.COUNTED_BYTES_MAX)) {
+            for (Item item : group) {
+                sizes.sendCount(item.key);
+            }
+            link.flush();
+            for (Item item : group) {
+                item.bytes = Math.max(item.bytes, sizes.of(link.reply()));
+            }
+        }
+    }
+
+    /// Estimates the sizes that the server does not show.
     private void estimateSizes(List<Item> items) throws IOException {
         List<Item> asked = new ArrayList<>();
         for (Item item : items) {
             String command = PartReader.LENGTH_COMMANDS.get(item.type);
-            if (item.result == null && item.bytes == UNKNOWN && command != null) {
-                link.send(ValueCommands.words(command, item.key));
+            if (item.result == null && item.bytes == ValueSizes.UNKNOWN && command != null) {
+                link.send(command, item.key);
                 asked.add(item);
             }
         }
@@ -268,7 +285,7 @@ final class NodeReader implements Closeable {
 
     private void dump(List<Item> items, long horizonMs) throws IOException {
         for (Item item : items) {
-            link.send(ValueCommands.words("DUMP", item.key));
+            link.send("DUMP", item.key);
         }
         link.flush();
         long bytes = 0;
@@ -295,7 +312,7 @@ final class NodeReader implements Closeable {
     private Reading inParts(Item item, long horizonMs) throws IOException {
         var fingerprint = new Fingerprint(horizonMs);
         try {
-            new PartReader(replies, rate, item.key, fingerprint).read(item.type);
+            new PartReader(link, rate, item.key, fingerprint).read(item.type);
             return fingerprint.finish(item.type, item.expiry, item.isLarge());
         } catch (PartReader.Abandoned e) {
             return e.reading;
@@ -310,7 +327,7 @@ final class NodeReader implements Closeable {
 
     @Override
     public void close() {
-        link.close();
+        link.link().close();
         payloads.close();
     }
 }

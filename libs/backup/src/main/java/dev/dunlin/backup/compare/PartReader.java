@@ -4,6 +4,8 @@ package dev.dunlin.backup.compare;
 import static dev.dunlin.backup.compare.Fingerprint.blob;
 
 import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.backup.source.BudgetedLink;
+import dev.dunlin.backup.source.PartSize;
 import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.sketch.SketchType;
 import java.io.IOException;
@@ -31,6 +33,9 @@ final class PartReader {
     /// DUMP would compress a t-digest, and so change its later estimates.
     static final String T_DIGEST = SketchType.T_DIGEST.typeName();
 
+    /// A larger value is read in parts, and a string in parts of this size.
+    static final int BYTES = 1 << 20;
+
     private static final long ARRAY_INDEX_MAX = -2;
 
     /// The value cannot be read to its end.
@@ -43,15 +48,18 @@ final class PartReader {
         }
     }
 
+    private final BudgetedLink link;
     private final Replies replies;
     private final ReadRate rate;
     private final byte[] key;
     private final Fingerprint to;
-    private final PartSize size = new PartSize();
+    private final PartSize size;
     private boolean hasFieldTtls = true;
 
-    PartReader(Replies replies, ReadRate rate, byte[] key, Fingerprint to) {
-        this.replies = replies;
+    PartReader(BudgetedLink link, ReadRate rate, byte[] key, Fingerprint to) {
+        this.link = link;
+        this.replies = new Replies(link.link());
+        this.size = PartSize.ofValues(link.rules());
         this.rate = rate;
         this.key = key;
         this.to = to;
@@ -75,8 +83,8 @@ final class PartReader {
     }
 
     private void string(long length) throws IOException, Abandoned {
-        for (long at = 0; at == 0 || at < length; at += PartSize.BYTES) {
-            to.stringPiece(blob(call("GETRANGE", key, at, at + PartSize.BYTES - 1)).array());
+        for (long at = 0; at == 0 || at < length; at += BYTES) {
+            to.stringPiece(blob(call("GETRANGE", key, at, at + BYTES - 1)).array());
         }
     }
 
@@ -128,8 +136,7 @@ final class PartReader {
         }
         List<?> times = List.of();
         if (hasFieldTtls && !names.isEmpty()) {
-            Object reply =
-                    replies.link().attempt("HPEXPIRETIME", key, "FIELDS", names.size(), names);
+            Object reply = link.attempt("HPEXPIRETIME", key, "FIELDS", names.size(), names);
             hasFieldTtls = !Replies.isUnknownCommand(reply);
             times = hasFieldTtls ? replies.list(checked("HPEXPIRETIME", reply), 0) : times;
         }
@@ -191,10 +198,10 @@ final class PartReader {
 
     private void pending(Blob group, long count) throws IOException, Abandoned {
         var ids = new IdRange("");
-        var rows = new PartSize();
+        var rows = PartSize.ofNames(link.rules());
         for (long left = count; left > 0 && ids.hasMore(); ) {
             Object reply = call("XPENDING", key, group, ids.next, "+", rows.count());
-            rows.adapt(Replies.bytes(reply));
+            rows.adapt(rows.count(), Replies.bytes(reply));
             for (List<?> row : ids.rows(replies.list(reply, 0), 4)) {
                 String id = row.getFirst().toString();
                 to.pending(group, id, blob(row.get(1)));
@@ -248,14 +255,15 @@ final class PartReader {
     }
 
     private List<?> part(Object... words) throws IOException, Abandoned {
+        int asked = size.count();
         Object reply = call(words);
-        size.adapt(Replies.bytes(reply));
+        size.adapt(asked, Replies.bytes(reply));
         return replies.list(reply, 0);
     }
 
     private Object call(Object... words) throws IOException, Abandoned {
         Parallel.giveWay();
-        Object reply = checked(words[0].toString(), replies.link().attempt(words));
+        Object reply = checked(words[0].toString(), link.attempt(words));
         rate.afterBytes(Replies.bytes(reply));
         return reply;
     }

@@ -3,6 +3,7 @@ package dev.dunlin.backup.compare;
 
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
+import dev.dunlin.backup.source.ReadBudget;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.SlotSet;
 import java.io.Closeable;
@@ -19,6 +20,7 @@ final class Readers implements Closeable {
     private final Servers servers;
     private final boolean asReplicas;
     private final ReadRate rate;
+    private final ReadBudget budget;
     private final long wholeBytesMax;
     private final Consumer<String> warnings;
     private final Map<HostPort, NodeReader> open = new HashMap<>();
@@ -32,6 +34,7 @@ final class Readers implements Closeable {
         this.servers = servers;
         this.asReplicas = asReplicas;
         this.rate = rate;
+        this.budget = new ReadBudget(warnings, false);
         this.wholeBytesMax = wholeBytesMax;
         this.warnings = warnings;
     }
@@ -56,7 +59,9 @@ final class Readers implements Closeable {
             open.remove(address);
             old.close();
         }
-        var reader = new NodeReader(servers.connect(address), rate, wholeBytesMax, warnings);
+        var reader =
+                new NodeReader(
+                        budget.limit(servers.connect(address)), rate, wholeBytesMax, warnings);
         open.put(address, reader);
         reader.prepare(asReplicas);
         return reader;

@@ -4,6 +4,7 @@ package dev.dunlin.backup.compare;
 import dev.dunlin.backup.load.KeyPattern;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.source.PartSize;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
 import java.io.IOException;
@@ -131,14 +132,14 @@ final class ShardPass {
     }
 
     private void scan(NodeReader node, int database) throws IOException {
-        var size = new PartSize();
+        var size = PartSize.ofNames(node.budget());
         String cursor = "0";
         do {
             Parallel.giveWay();
             NodeReader.Page page =
                     node.scan(task.ofSource() ? database : inCopy(database), cursor, size.count());
             cursor = page.cursor();
-            size.adapt(Replies.bytes(page.keys()));
+            size.adapt(size.count(), Replies.bytes(page.keys()));
             List<String> keys = page.keys().stream().filter(this::isChosen).toList();
             if (task.ofSource()) {
                 compare(database, keys);

@@ -9,35 +9,72 @@ import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.ServerInfo;
+import dev.dunlin.backup.source.BudgetedLink;
+import dev.dunlin.backup.source.PartSize;
+import dev.dunlin.backup.source.ReadBudgetRules;
+import dev.dunlin.backup.source.ValueSizes;
 import dev.dunlin.formats.rdb.PayloadFile;
 import dev.dunlin.formats.rdb.RdbFormatException;
 import dev.dunlin.formats.rdb.RdbRecord;
-import dev.dunlin.formats.rdb.ValueCommands;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 
 /// Reads the keys of one server, with SCAN and DUMP.
 ///
 /// Thread: one at a time.
 final class KeyScan {
-    static final int BATCH_KEYS_MAX = 512;
+    static final int BATCH_KEYS_MAX = 1024;
 
-    /// The source holds the replies to a batch in its memory. So large values get small batches.
-    private static final long BATCH_BYTES = 4 << 20;
+    /// With very many databases, the replies to the probes would add up.
+    private static final int PROBES_MAX = 16 * BATCH_KEYS_MAX;
 
     private static final String ABSOLUTE = "PEXPIRETIME";
     private static final long NO_TTL = -1;
     private static final long NO_KEY = -2;
 
+    /// Takes the names of a page of a scan.
+    @FunctionalInterface
+    interface Pages {
+        /// {@return whether the scan goes on}
+        boolean accept(List<byte[]> names) throws IOException;
+    }
+
+    /// A name in one database.
+    private static final class Key {
+        final int database;
+        final int index;
+        final byte[] name;
+        long bytes = ValueSizes.UNKNOWN;
+
+        Key(int database, int index, byte[] name) {
+            this.database = database;
+            this.index = index;
+            this.name = name;
+        }
+    }
+
+    @FunctionalInterface
+    private interface Step {
+        void run(Key key) throws IOException;
+    }
+
+    private final BudgetedLink source;
     private final Link link;
+    private final ValueSizes sizes;
+    private final PartSize unsized;
     private String ttlCommand = "";
     private int selected;
+    private int written = -1;
 
-    KeyScan(Link link) {
-        this.link = link;
+    KeyScan(BudgetedLink source) {
+        this.source = source;
+        this.link = source.link();
+        this.sizes = new ValueSizes(source);
+        this.unsized = PartSize.ofValues(source.rules());
     }
 
     /// {@return the databases to read} Some services list none.
@@ -45,12 +82,6 @@ final class KeyScan {
         var databases = new TreeSet<>(info.databases().keySet());
         databases.add(0);
         return databases;
-    }
-
-    /// {@return how many keys the next batch may have, after one of this size}
-    static int nextCount(int count, long bytes) {
-        return Math.clamp(
-                count * BATCH_BYTES / (bytes + 1), 1, Math.min(2 * count, BATCH_KEYS_MAX));
     }
 
     /// Writes all functions and keys into a file, and counts the keys in the present phase. {@return the [#functions]}
@@ -70,10 +101,10 @@ final class KeyScan {
             forEachBatch(
                     database,
                     keys -> {
-                        long bytes = dump(database, keys, file);
+                        long bytes = LongStream.of(dump(List.of(database), keys, file)).sum();
                         phase.done().add(keys.size());
                         phase.bytes().add(bytes);
-                        return bytes;
+                        return true;
                     });
         }
         return functions;
@@ -92,73 +123,175 @@ final class KeyScan {
         return bytes(reply);
     }
 
-    /// @param copy gets the names of each batch, and returns the size of their payloads
-    void forEachBatch(int database, Parallel.Task<List<byte[]>, Long> copy) throws IOException {
+    void forEachBatch(int database, Pages pages) throws IOException {
+        var size = PartSize.ofNames(source.rules());
         String cursor = "0";
-        int count = 1;
+        List<byte[]> names;
         do {
             Parallel.giveWay();
-            select(database);
-            if (!(link.call("SCAN", cursor, "COUNT", count) instanceof List<?> page)
+            if (database != selected) {
+                link.call("SELECT", database);
+                selected = database;
+            }
+            int count = size.count();
+            Object reply = source.attempt("SCAN", cursor, "COUNT", count);
+            if (reply instanceof Link.Refusal refusal) {
+                throw link.error("SCAN", refusal);
+            }
+            if (!(reply instanceof List<?> page)
                     || page.size() != 2
-                    || !(page.getLast() instanceof List<?> names)) {
+                    || !(page.getLast() instanceof List<?> found)) {
                 throw link.notRedis();
             }
             cursor = page.getFirst().toString();
-            count = nextCount(count, copy.run(names.stream().map(KeyScan::bytes).toList()));
-        } while (!cursor.equals("0"));
-    }
-
-    /// Some services have no SELECT, so database 0 needs none at first.
-    private void select(int database) throws IOException {
-        if (database != selected) {
-            link.call("SELECT", database);
-            selected = database;
-        }
+            names = found.stream().map(KeyScan::bytes).toList();
+            size.adapt(count, names.stream().mapToLong(name -> name.length).sum());
+        } while (pages.accept(names) && !cursor.equals("0"));
     }
 
     /// {@return those of the keys that do not exist}
-    List<byte[]> missing(int database, List<byte[]> keys) throws IOException {
-        select(database);
-        for (byte[] key : keys) {
-            link.send(ValueCommands.words("PTTL", key));
-        }
-        link.flush();
-        List<byte[]> missing = new ArrayList<>();
-        for (byte[] key : keys) {
-            if (number(reply("PTTL", key)) == NO_KEY) {
-                missing.add(key);
-            }
-        }
-        return missing;
+    List<byte[]> missing(int database, List<byte[]> names) throws IOException {
+        List<Key> keys = keys(List.of(database), names);
+        findAbsent(keys);
+        return keys.stream()
+                .filter(key -> key.bytes == ValueSizes.ABSENT)
+                .map(key -> key.name)
+                .toList();
     }
 
-    /// Writes those of the keys that exist into a file. {@return the size of the payloads}
-    long dump(int database, List<byte[]> keys, PayloadFile file) throws IOException {
-        select(database);
-        file.selectDb(database);
-        if (ttlCommand.isEmpty() && !keys.isEmpty()) {
+    /// Writes the keys of these names into a file, from each of the databases that has them. {@return the size of each name's payloads}
+    long[] dump(List<Integer> databases, List<byte[]> names, PayloadFile file) throws IOException {
+        List<Key> existing = new ArrayList<>();
+        for (List<Key> some : ReadBudgetRules.groups(keys(databases, names), _ -> 1, PROBES_MAX)) {
+            probe(some, databases.size() > 1);
+            some.stream().filter(key -> key.bytes != ValueSizes.ABSENT).forEach(existing::add);
+        }
+        long[] payloadBytes = new long[names.size()];
+        written = -1;
+        if (existing.stream().anyMatch(key -> key.bytes == ValueSizes.UNKNOWN)) {
+            for (int from = 0; from < existing.size(); ) {
+                int count = Math.min(unsized.count(), existing.size() - from);
+                unsized.adapt(
+                        count, dump(existing.subList(from, from + count), file, payloadBytes));
+                from += count;
+            }
+        } else {
+            for (List<Key> pipeline :
+                    ReadBudgetRules.groups(
+                            existing, key -> key.bytes, source.rules().pipelineBytes())) {
+                requireRoom(pipeline.getFirst());
+                dump(pipeline, file, payloadBytes);
+            }
+        }
+        return payloadBytes;
+    }
+
+    private static List<Key> keys(List<Integer> databases, List<byte[]> names) {
+        List<Key> keys = new ArrayList<>();
+        for (int database : databases) {
+            for (int i = 0; i < names.size(); i++) {
+                keys.add(new Key(database, i, names.get(i)));
+            }
+        }
+        return keys;
+    }
+
+    /// Finds the sizes of the keys. Without them, it at least finds the absent ones if those are likely to be most.
+    private void probe(List<Key> keys, boolean mostlyAbsent) throws IOException {
+        Step readSize = key -> key.bytes = sizes.of(source.reply());
+        if (sizes.areShown()) {
+            pipeline(keys, key -> sizes.sendEstimate(key.name), readSize);
+            for (List<Key> doubtful :
+                    ReadBudgetRules.groups(
+                            keys.stream().filter(key -> ValueSizes.needsCount(key.bytes)).toList(),
+                            key -> key.bytes,
+                            ValueSizes.COUNTED_BYTES_MAX)) {
+                pipeline(doubtful, key -> sizes.sendCount(key.name), readSize);
+            }
+        } else if (mostlyAbsent) {
+            findAbsent(keys);
+        }
+    }
+
+    private void findAbsent(List<Key> keys) throws IOException {
+        pipeline(
+                keys,
+                key -> source.send("PTTL", key.name),
+                key -> {
+                    if (number(reply("PTTL", key.name)) == NO_KEY) {
+                        key.bytes = ValueSizes.ABSENT;
+                    }
+                });
+    }
+
+    private void requireRoom(Key key) throws BackupException {
+        if (!source.allowsWhole(key.bytes)) {
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    "the key "
+                            + CommandText.shown(key.name)
+                            + " takes "
+                            + (key.bytes >> 20)
+                            + " MiB, and "
+                            + link.address()
+                            + " has only "
+                            + (source.rules().freeBytes() >> 20)
+                            + " MiB free below its maxmemory. The reply to DUMP could make it evict keys or refuse writes",
+                    "raise the source's maxmemory, or import an RDB file that the service has exported; to take the risk, import with --skip-memory-check");
+        }
+    }
+
+    /// {@return the size of the payloads} It also adds each to `payloadBytes`.
+    private long dump(List<Key> keys, PayloadFile file, long[] payloadBytes) throws IOException {
+        if (ttlCommand.isEmpty()) {
             // Servers before Redis 7.0 only have the relative time.
             ttlCommand =
-                    link.attempt(ABSOLUTE, keys.getFirst()) instanceof Link.Refusal
+                    link.attempt(ABSOLUTE, keys.getFirst().name) instanceof Link.Refusal
                             ? "PTTL"
                             : ABSOLUTE;
         }
-        for (byte[] key : keys) {
-            link.send(ValueCommands.words("DUMP", key));
-            link.send(ValueCommands.words(ttlCommand, key));
-        }
-        link.flush();
-        long bytes = 0;
-        for (byte[] key : keys) {
-            byte[] payload = bytes(reply("DUMP", key));
-            long time = number(reply(ttlCommand, key));
-            if (payload.length > 0 && time != NO_KEY) {
-                write(file, key, time, payload);
+        long before = LongStream.of(payloadBytes).sum();
+        pipeline(
+                keys,
+                key -> {
+                    source.send("DUMP", key.name);
+                    source.send(ttlCommand, key.name);
+                },
+                key -> {
+                    byte[] payload = bytes(reply("DUMP", key.name));
+                    long time = number(reply(ttlCommand, key.name));
+                    if (payload.length > 0 && time != NO_KEY) {
+                        if (key.database != written) {
+                            file.selectDb(key.database);
+                            written = key.database;
+                        }
+                        write(file, key.name, time, payload);
+                    }
+                    payloadBytes[key.index] += payload.length;
+                });
+        return LongStream.of(payloadBytes).sum() - before;
+    }
+
+    /// Asks about keys of any databases, in one round trip. Some services have no SELECT, so database 0 needs none at first.
+    private void pipeline(List<Key> keys, Step send, Step read) throws IOException {
+        int database = selected;
+        for (Key key : keys) {
+            if (key.database != database) {
+                database = key.database;
+                source.send("SELECT", database);
             }
-            bytes += payload.length;
+            send.run(key);
         }
-        return bytes;
+        source.flush();
+        for (Key key : keys) {
+            if (key.database != selected) {
+                if (source.reply() instanceof Link.Refusal refusal) {
+                    throw link.error("SELECT", refusal);
+                }
+                selected = key.database;
+            }
+            read.run(key);
+        }
     }
 
     private void write(PayloadFile file, byte[] key, long time, byte[] payload) throws IOException {
@@ -173,7 +306,7 @@ final class KeyScan {
     private Object reply(String command, byte[] key) throws IOException {
         Object reply;
         try {
-            reply = link.reply();
+            reply = source.reply();
         } catch (BackupException e) {
             throw e.kind() == BackupException.Kind.FAILED
                     ? uncopied(

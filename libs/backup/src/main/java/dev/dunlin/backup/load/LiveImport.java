@@ -75,7 +75,8 @@ public final class LiveImport {
         requireApart(load.target());
         var coverage = new ScanCoverage(source, progress);
         try (var open = new Resources()) {
-            SourceScan scan = SourceScan.download(source, scratch, open, progress);
+            SourceScan scan =
+                    SourceScan.download(source, load.readBudget(), scratch, open, progress);
             Load.Checked data = load.check(load.target(), scan.inputs(), approval);
             progress.note(
                     coverage.check(data.trial())
@@ -97,7 +98,7 @@ public final class LiveImport {
         Pass pass;
         Verdict verdict;
         try (Servers impatient = source.impatient();
-                var shards = new ShardFollowers(impatient, scratch, progress);
+                var shards = new ShardFollowers(impatient, load.readBudget(), scratch, progress);
                 var copied = new KeySet(scratch)) {
             List<Input> inputs = ScanFollow.download(shards, progress);
             Load.Checked data = load.checkToFollow(target, inputs, approval);

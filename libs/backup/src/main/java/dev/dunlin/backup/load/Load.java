@@ -8,6 +8,7 @@ import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
+import dev.dunlin.backup.source.ReadBudget;
 import dev.dunlin.base.cluster.NodeMemory;
 import dev.dunlin.base.cluster.SlotSet;
 import java.io.IOException;
@@ -64,6 +65,11 @@ public final class Load {
     /// {@return whether the target keeps keys of its own}
     public boolean merges() {
         return options.merges();
+    }
+
+    /// {@return the limits for reading a source key by key}
+    ReadBudget readBudget() {
+        return ReadBudget.of(progress, options.skipMemoryCheck());
     }
 
     /// {@return those of a source's slots that it loads}

@@ -27,6 +27,8 @@ final class ShardCopy implements Closeable {
         void send() throws IOException;
     }
 
+    private record Key(int database, ByteBuffer name) {}
+
     private final Pass pass;
     private final KeySet copied;
     private final Path scratch;
@@ -35,7 +37,7 @@ final class ShardCopy implements Closeable {
     private final Replay replay;
 
     /// Those of the present batch.
-    private final Set<ByteBuffer> written = new HashSet<>();
+    private final Set<Key> written = new HashSet<>();
 
     private SilentKeys silent;
 
@@ -54,7 +56,7 @@ final class ShardCopy implements Closeable {
                         out,
                         entry -> {
                             remember(entry);
-                            written.add(ByteBuffer.wrap(entry.key()));
+                            written.add(new Key(entry.db(), ByteBuffer.wrap(entry.key())));
                         });
     }
 
@@ -81,19 +83,22 @@ final class ShardCopy implements Closeable {
         change(() -> scanned.read(new Replay(pass, scanned, out, this::remember), phase));
     }
 
-    /// Makes these keys what they are on the source now. {@return the size of their payloads}
-    long copy(KeyScan source, int database, List<byte[]> keys) throws IOException {
-        long bytes = batch.fill(rdb -> source.dump(database, keys, rdb));
+    /// Makes the keys of these names what they are on the source now. {@return the size of each name's payloads}
+    long[] copy(KeyScan source, List<Integer> databases, List<byte[]> names) throws IOException {
+        long[] bytes = batch.fill(rdb -> source.dump(databases, names, rdb));
         written.clear();
         change(() -> batch.read(replay, (_, _, _) -> {}));
-        // A key that has expired or is left out must not keep an earlier value either.
-        List<byte[]> gone = new ArrayList<>();
-        for (byte[] key : keys) {
-            if (!written.contains(ByteBuffer.wrap(key)) && isCopy(database, key)) {
-                gone.add(key);
+        for (int database : databases) {
+            // A key that has expired or is left out must not keep an earlier value either.
+            List<byte[]> gone = new ArrayList<>();
+            for (byte[] name : names) {
+                if (!written.contains(new Key(database, ByteBuffer.wrap(name)))
+                        && isCopy(database, name)) {
+                    gone.add(name);
+                }
             }
+            delete(database, gone);
         }
-        delete(database, gone);
         return bytes;
     }
 

@@ -10,6 +10,7 @@ import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
+import dev.dunlin.backup.source.ReadBudget;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -50,9 +51,14 @@ final class ShardFollower implements Closeable {
 
     /// @param followedIds the replication ids of the primaries whose keys were copied before
     ShardFollower(
-            Servers servers, Shard shard, Set<String> followedIds, Path scratch, Progress progress)
+            Servers servers,
+            ReadBudget budget,
+            Shard shard,
+            Set<String> followedIds,
+            Path scratch,
+            Progress progress)
             throws IOException {
-        this.source = open.add(new TrackedShard(servers, shard, scratch, progress));
+        this.source = open.add(new TrackedShard(servers, budget, shard, scratch, progress));
         this.scratch = scratch;
         this.progress = progress;
         try {
@@ -187,7 +193,8 @@ final class ShardFollower implements Closeable {
                             database,
                             keys -> {
                                 phase.done().add(keys.size());
-                                return target.copy(source.keys(), database, keys);
+                                target.copy(source.keys(), List.of(database), keys);
+                                return true;
                             });
         }
         scanned = true;
@@ -206,16 +213,10 @@ final class ShardFollower implements Closeable {
     private void copyAll(
             Pass pass, ShardCopy target, long total, Parallel.Task<Integer, List<byte[]>> names)
             throws IOException {
-        int count = 1;
-        for (long left = total; left > 0; ) {
-            List<byte[]> keys = names.run((int) Math.min(count, left));
-            long bytes = 0;
-            for (int database : taken(pass)) {
-                bytes += target.copy(source.keys(), database, keys);
-            }
+        for (long left = total; left > 0; left -= KeyScan.BATCH_KEYS_MAX) {
+            List<byte[]> keys = names.run((int) Math.min(KeyScan.BATCH_KEYS_MAX, left));
+            target.copy(source.keys(), taken(pass), keys);
             progress.phase().done().add(keys.size());
-            left -= count;
-            count = KeyScan.nextCount(count, bytes);
         }
     }
 

@@ -7,6 +7,7 @@ import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
+import dev.dunlin.backup.source.ReadBudget;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Thread: the caller's, which waits for those of the followers.
 final class ShardFollowers implements Closeable {
     private final Servers source;
+    private final ReadBudget budget;
     private final Path scratch;
     private final Progress progress;
     private final Map<ShardFollower, BackupException> failed = new ConcurrentHashMap<>();
@@ -32,8 +34,9 @@ final class ShardFollowers implements Closeable {
     private List<ShardFollower> followers = List.of();
     private int repeats;
 
-    ShardFollowers(Servers source, Path scratch, Progress progress) {
+    ShardFollowers(Servers source, ReadBudget budget, Path scratch, Progress progress) {
         this.source = source;
+        this.budget = budget;
         this.scratch = scratch;
         this.progress = progress;
     }
@@ -143,7 +146,8 @@ final class ShardFollowers implements Closeable {
         List<ShardFollower> opened = new ArrayList<>();
         try {
             for (Shard shard : shards) {
-                opened.add(new ShardFollower(source, shard, followedIds, scratch, progress));
+                opened.add(
+                        new ShardFollower(source, budget, shard, followedIds, scratch, progress));
             }
             FollowRules.requireData(keys(replaced), keys(opened));
             return opened;

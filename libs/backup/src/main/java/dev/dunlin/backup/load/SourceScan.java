@@ -7,6 +7,7 @@ import dev.dunlin.backup.run.Resources;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
+import dev.dunlin.backup.source.ReadBudget;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,7 +24,8 @@ record SourceScan(List<PayloadSpool> inputs, Verdict verdict, String server) {
             Shard shard, Link link, CounterReader reader, Counters before, PayloadSpool spool) {}
 
     /// {@return the scan, once all keys are on disk} It logs in at all shards first, because a password may be a token that soon expires.
-    static SourceScan download(Servers source, Path scratch, Resources open, Progress progress)
+    static SourceScan download(
+            Servers source, ReadBudget budget, Path scratch, Resources open, Progress progress)
             throws IOException {
         List<Shard> shards = source.withRetries(progress, source::shards);
         List<Part> parts = new ArrayList<>();
@@ -43,7 +45,7 @@ record SourceScan(List<PayloadSpool> inputs, Verdict verdict, String server) {
             }
             progress.begin(
                     "scanning", parts.stream().mapToLong(part -> part.before.info().keys()).sum());
-            Parallel.map(parts, SHARDS_AT_ONCE, part -> download(part, source, progress));
+            Parallel.map(parts, SHARDS_AT_ONCE, part -> download(part, source, budget, progress));
         }
         // The keys of a slot that has moved may have been missed on both sides.
         source.requireUnchanged(shards);
@@ -59,12 +61,12 @@ record SourceScan(List<PayloadSpool> inputs, Verdict verdict, String server) {
         return scan;
     }
 
-    private static byte[] download(Part part, Servers source, Progress progress)
+    private static byte[] download(Part part, Servers source, ReadBudget budget, Progress progress)
             throws IOException {
         // The server may have closed an idle connection.
         try (Link link = part.link.isAlive() ? part.link : source.connect(part.shard.address())) {
-            return part.spool.fill(
-                    rdb -> new KeyScan(link).dumpAll(part.before.info(), rdb, progress));
+            return part.spool.fill(rdb ->
+                    new KeyScan(budget.limit(link)).dumpAll(part.before.info(), rdb, progress));
         }
     }
 }

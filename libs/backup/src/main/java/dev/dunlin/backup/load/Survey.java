@@ -9,6 +9,7 @@ import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.backup.server.Tracking;
+import dev.dunlin.backup.source.ReadBudget;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -99,7 +100,8 @@ public final class Survey {
         try (var open = new Resources()) {
             if (scan) {
                 var coverage = new ScanCoverage(source, progress);
-                read(SourceScan.download(source, scratch, open, progress).inputs());
+                var budget = ReadBudget.of(progress, false);
+                read(SourceScan.download(source, budget, scratch, open, progress).inputs());
                 if (complete) {
                     coverage.check(pass).ifPresent(this::note);
                 }

@@ -8,6 +8,7 @@ import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.backup.server.Tracking;
+import dev.dunlin.backup.source.ReadBudget;
 import dev.dunlin.base.cluster.Info;
 import java.io.Closeable;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 /// Thread: one at a time.
 final class TrackedShard implements Closeable {
     private final Servers source;
+    private final ReadBudget budget;
     private final Shard shard;
     private final Resources open = new Resources();
     private final CounterReader counters = new CounterReader();
@@ -26,8 +28,10 @@ final class TrackedShard implements Closeable {
     private Link link;
     private KeyScan keys;
 
-    TrackedShard(Servers source, Shard shard, Path scratch, Progress progress) throws IOException {
+    TrackedShard(Servers source, ReadBudget budget, Shard shard, Path scratch, Progress progress)
+            throws IOException {
         this.source = source;
+        this.budget = budget;
         this.shard = shard;
         try {
             backlog =
@@ -38,7 +42,7 @@ final class TrackedShard implements Closeable {
             FollowRules.requirePrimary(shard, announcing.info());
             tracking = open.add(Tracking.start(announcing, backlog, progress));
             link = source.connect(shard.address());
-            keys = new KeyScan(link);
+            keys = new KeyScan(budget.limit(link));
         } catch (IOException e) {
             open.close();
             throw e;
@@ -64,7 +68,7 @@ final class TrackedShard implements Closeable {
         // The server may have closed an idle connection.
         if (!link.isAlive()) {
             link = source.connect(shard.address());
-            keys = new KeyScan(link);
+            keys = new KeyScan(budget.limit(link));
         }
         Counters now = counters.read(link);
         FollowRules.requirePrimary(shard, now.info());

@@ -7,6 +7,7 @@ import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.backup.server.FakeServer;
 import dev.dunlin.backup.server.Servers;
+import dev.dunlin.backup.source.ReadBudget;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.secrets.NodeLogin;
 import java.io.IOException;
@@ -38,7 +39,12 @@ class SourceScanTest {
                             Duration.ZERO);
 
             SourceScan scan =
-                    SourceScan.download(open.add(source), temp, open, new Progress(_ -> {}));
+                    SourceScan.download(
+                            open.add(source),
+                            new ReadBudget(_ -> {}, false),
+                            temp,
+                            open,
+                            new Progress(_ -> {}));
 
             assertThat(tokenExpired).isTrue();
             assertThat(scan.inputs()).hasSize(SHARDS);

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.source;
+
+import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.backup.server.Link;
+import dev.dunlin.backup.server.ServerInfo;
+import dev.dunlin.base.cluster.Info;
+import dev.dunlin.formats.rdb.ValueCommands;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+
+/// A connection that reads keys without touching them, and keeps its [ReadBudgetRules] up to date. INFO travels in front of the caller's
+/// pipelines, so it costs no round trip. The caller sizes its pipelines by [#rules], and reads all replies of one before it begins the next.
+///
+/// Thread: one at a time.
+public final class BudgetedLink {
+    private static final Duration OBSERVE_PERIOD = Duration.ofMillis(200);
+    private static final List<String> SECTIONS = List.of("memory", "stats", "commandstats");
+
+    private final Link link;
+    private final ReadBudget budget;
+    private final ReadBudgetRules rules = new ReadBudgetRules();
+    private final BusyTime busyTime = new BusyTime();
+    private Duration busy = Duration.ZERO;
+    private Duration rest = Duration.ZERO;
+    private long observedNs = System.nanoTime();
+    private long flushedNs;
+    private boolean observing;
+    private int unanswered;
+
+    BudgetedLink(Link link, ReadBudget budget) throws IOException {
+        this.link = link;
+        this.budget = budget;
+        boolean touches = link.attempt("CLIENT", "NO-TOUCH", "ON") instanceof Link.Refusal;
+        askForInfo();
+        link.flush();
+        if (ReadBudgetRules.evictsByUse(readInfo()) && touches) {
+            budget.warn(
+                    "a server refuses CLIENT NO-TOUCH, so its LRU or LFU eviction counts each key that is read as used;"
+                            + " from Redis 7.2 on, give the user the right +client|no-touch");
+        }
+    }
+
+    /// {@return the plain connection, for errors and for commands that read no keys}
+    public Link link() {
+        return link;
+    }
+
+    public ReadBudgetRules rules() {
+        return rules;
+    }
+
+    ReadBudget budget() {
+        return budget;
+    }
+
+    /// {@return whether a value of this size in memory may be read whole}
+    public boolean allowsWhole(long bytes) {
+        return budget.allowsAnyValue() || rules.allowsWhole(bytes);
+    }
+
+    /// Adds a command to the pipeline. The first one waits if the server has been too busy.
+    public void send(Object... words) throws IOException {
+        if (unanswered == 0) {
+            beginPipeline();
+        }
+        List<byte[]> command = ValueCommands.words(words);
+        busyTime.sent(command.getFirst());
+        link.send(command);
+        unanswered++;
+    }
+
+    private void beginPipeline() throws IOException {
+        if (rest.isPositive()) {
+            Parallel.pause(rest);
+            // The rest has paid for earlier work, so it earns no credit.
+            observedNs += rest.toNanos();
+            rest = Duration.ZERO;
+        }
+        if (System.nanoTime() - observedNs >= OBSERVE_PERIOD.toNanos()) {
+            askForInfo();
+        }
+    }
+
+    public void flush() throws IOException {
+        flushedNs = System.nanoTime();
+        link.flush();
+    }
+
+    public Object reply() throws IOException {
+        if (observing) {
+            readInfo();
+        }
+        Object reply = link.reply();
+        if (--unanswered == 0) {
+            busyTime.waited(System.nanoTime() - flushedNs);
+        }
+        return reply;
+    }
+
+    /// {@return the reply to one command, which may be a refusal}
+    public Object attempt(Object... words) throws IOException {
+        send(words);
+        flush();
+        return reply();
+    }
+
+    /// {@return how long the server has worked for this connection since the last call}
+    public Duration takeBusyTime() throws IOException {
+        if (busyTime.hasUnmeasured()) {
+            askForInfo();
+            link.flush();
+            readInfo();
+        }
+        Duration taken = busy;
+        busy = Duration.ZERO;
+        return taken;
+    }
+
+    private void askForInfo() throws IOException {
+        for (String section : SECTIONS) {
+            link.send(ValueCommands.words("INFO", section));
+        }
+        observing = true;
+    }
+
+    private ServerInfo readInfo() throws IOException {
+        observing = false;
+        var info = new ServerInfo(Info.parse(section() + "\r\n" + section()));
+        Duration worked = busyTime.measure(section());
+        Duration elapsed = Duration.ofNanos(System.nanoTime() - observedNs);
+        observedNs += elapsed.toNanos();
+        busy = busy.plus(worked);
+        rest = ReadBudgetRules.restAfterReading(worked, elapsed);
+        if (rules.observe(info, elapsed)) {
+            budget.warn(
+                    link.address()
+                            + " is evicting keys. Replies count towards its maxmemory, so it is now read more slowly, "
+                            + (rules.pipelineBytes() >> 10)
+                            + " KiB at a time. Unless it is a cache that is full anyway, raise its maxmemory");
+        }
+        return info;
+    }
+
+    /// A service may refuse a section. Any other reason for a refusal meets the caller's commands too.
+    private String section() throws IOException {
+        return link.reply() instanceof String text ? text : "";
+    }
+}
