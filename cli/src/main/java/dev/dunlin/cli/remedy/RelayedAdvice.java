@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.remedy;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.advice.AdvisedCommand;
 import java.util.ArrayList;
@@ -36,6 +38,9 @@ final class RelayedAdvice {
     private static final Set<String> ADVERBS =
             Set.of("again", "first", "there", "without", "with", "instead");
 
+    /// These releases leave out the nodes that the operator has named.
+    private static final AdvisedCommand WIDENED_RESTART = clusterctl("restart --allow-downtime");
+
     private RelayedAdvice() {}
 
     /// {@return the text as words and commands}
@@ -57,7 +62,12 @@ final class RelayedAdvice {
                 AdvisedCommand advised =
                         command(words.stream().map(RelayedAdvice::unquoted).toList());
                 parts.append(text.substring(copied, found.start()))
-                        .append(isElsewhere(advised, rest) ? advised.forUnknownCluster() : advised);
+                        .append(
+                                isElsewhere(advised, rest)
+                                        ? advised.forUnknownCluster()
+                                        : advised.equals(WIDENED_RESTART)
+                                                ? advised.asTyped()
+                                                : advised);
                 copied = found.start() + String.join(" ", words).length();
             }
         }

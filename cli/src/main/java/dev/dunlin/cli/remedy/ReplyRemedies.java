@@ -16,6 +16,7 @@ import dev.dunlin.controlplane.v1.ClusterStatus;
 import dev.dunlin.controlplane.v1.Event;
 import dev.dunlin.controlplane.v1.Finding;
 import dev.dunlin.controlplane.v1.Plan;
+import dev.dunlin.controlplane.v1.Workflow;
 import dev.dunlin.controlplane.v1.WorkflowError;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -56,10 +57,32 @@ public record ReplyRemedies(Remedies remedies) implements ClientInterceptor {
         if (!message.toByteString().toStringUtf8().contains(Advice.PROGRAM)) {
             return message;
         }
+        Message.Builder withParts = message.toBuilder();
+        message.getAllFields()
+                .forEach((field, value) -> {
+                    if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+                        withParts.setField(field, completeParts(value));
+                    }
+                });
         Message.Builder completed =
-                switch (message) {
+                switch (withParts.build()) {
                     case Finding finding -> completeFinding(finding);
-                    case Event event -> completeEvent(event);
+                    case Event event when event.getKind().equals("SET_ASIDE") ->
+                            event.toBuilder()
+                                    .setText(
+                                            completing(
+                                                    event.getText(), clusterctl("set-aside list")));
+                    case Workflow workflow when workflow.hasProgress() ->
+                            workflow.toBuilder()
+                                    .setProgress(
+                                            workflow.getProgress().toBuilder()
+                                                    .setStallReason(
+                                                            completing(
+                                                                    workflow.getProgress()
+                                                                            .getStallReason(),
+                                                                    clusterctl(
+                                                                            "workflow resume",
+                                                                            workflow.getId()))));
                     case Plan plan ->
                             plan.toBuilder()
                                     .clearWarnings()
@@ -78,14 +101,8 @@ public record ReplyRemedies(Remedies remedies) implements ClientInterceptor {
                             status.toBuilder()
                                     .setUpkeep(
                                             sentence(status.getUpkeep(), status.getAdviceList()));
-                    default -> message.toBuilder();
+                    default -> withParts;
                 };
-        message.getAllFields()
-                .forEach((field, value) -> {
-                    if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-                        completed.setField(field, completeParts(value));
-                    }
-                });
         return completed.build();
     }
 
@@ -99,16 +116,9 @@ public record ReplyRemedies(Remedies remedies) implements ClientInterceptor {
         return remedies.sentence(AdviceCodec.decode(text, encoded));
     }
 
-    /// Events are stored as text, much of which is a user's. Only one kind has advice, at its end.
-    private Event.Builder completeEvent(Event event) {
-        AdvisedCommand list = clusterctl("set-aside list");
-        String text = event.getText();
-        return event.getKind().equals("SET_ASIDE") && text.endsWith(list.text())
-                ? event.toBuilder()
-                        .setText(
-                                text.substring(0, text.length() - list.text().length())
-                                        + remedies.sentence(list))
-                : event.toBuilder();
+    /// For a field that is only text, much of it a user's, and can advise only this command.
+    private String completing(String text, AdvisedCommand command) {
+        return text.replace(command.text(), remedies.sentence(command));
     }
 
     /// A standby's follower sends the same report to both clusters, so the checked one need not be its own.

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.configuration;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.config.ConfigItem;
 import java.util.ArrayList;
@@ -19,12 +23,15 @@ import java.util.regex.Pattern;
 /// It compares what each node has with what it would have. So a rollback, an `unset` and a `sync` get the warnings of a direct change.
 public record ChangeWarnings(
         Map<HostPort, NodeUsage> usage, ClusterConfiguration now, ClusterConfiguration after) {
+    private static final String STAYS_CONNECTED =
+            "can no longer log in, but its connected clients stay connected";
+
     private static final Pattern FUNCTION =
             Pattern.compile("(?:register_function\\s*\\(|function_name\\s*=)\\s*['\"](\\w+)['\"]");
 
     /// {@return the warnings, in the order of the items} One that does not concern all nodes names them.
-    public List<String> all() {
-        var warnings = new ArrayList<String>();
+    public List<Advice> all() {
+        var warnings = new ArrayList<Advice>();
         for (ConfigItem item : after.stored().changedSince(now.stored())) {
             var nodesOf = new LinkedHashMap<String, List<HostPort>>();
             List<HostPort> nodes =
@@ -40,14 +47,20 @@ public record ChangeWarnings(
             String subject = "the " + item + " ";
             nodesOf.forEach((effect, some) ->
                     warnings.add(
-                            subject
-                                    + effect
-                                    + (some.size() == nodes.size()
+                            Advice.of(
+                                    ItemText.text(subject + effect),
+                                    effect.equals(STAYS_CONNECTED)
+                                            ? Advice.of(
+                                                    "; end them with ",
+                                                    clusterctl("call CLIENT KILL USER NAME"))
+                                            : "",
+                                    some.size() == nodes.size()
                                             ? ""
                                             : " (on " + ItemText.nodes(some) + ")")));
-            ofCluster(item).forEach(effect -> warnings.add(subject + effect));
+            ofCluster(item)
+                    .forEach(effect -> warnings.add(Advice.of(ItemText.text(subject + effect))));
         }
-        return warnings.stream().map(ItemText::text).toList();
+        return warnings;
     }
 
     private List<String> ofCluster(ConfigItem item) {
@@ -121,8 +134,7 @@ public record ChangeWarnings(
     private static List<String> ofUser(String old, String rules) {
         var effects = new ArrayList<String>();
         if (UserRules.isOff(rules) && !UserRules.isOff(old)) {
-            effects.add(
-                    "can no longer log in, but its connected clients stay connected; end them with clusterctl call CLIENT KILL USER NAME");
+            effects.add(STAYS_CONNECTED);
         }
         Set<String> passwords = UserRules.passwords(rules);
         if (!passwords.contains("nopass") && !passwords.containsAll(UserRules.passwords(old))) {

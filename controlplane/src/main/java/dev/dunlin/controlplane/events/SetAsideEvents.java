@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.events;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
@@ -60,13 +64,17 @@ final class SetAsideEvents {
                 copy.setAsideMs(),
                 Event.Kind.SET_ASIDE,
                 node.name(),
-                "has set "
-                        + (copy.keys() < 0
-                                ? "files"
-                                : copy.keys() + (copy.keys() == 1 ? " key" : " keys"))
-                        + " aside as "
-                        + copy.name()
-                        + "; see clusterctl set-aside list",
+                Advice.of(
+                                "has set "
+                                        + (copy.keys() < 0
+                                                ? "files"
+                                                : copy.keys()
+                                                        + (copy.keys() == 1 ? " key" : " keys"))
+                                        + " aside as "
+                                        + copy.name()
+                                        + "; see ",
+                                clusterctl("set-aside list"))
+                        .text(),
                 Map.ofEntries(
                         Map.entry("id", node.id().value()),
                         Map.entry(COPY, copy.name()),

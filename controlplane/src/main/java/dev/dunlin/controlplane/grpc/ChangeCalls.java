@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.controlplane.v1.ChangeOptions;
 import dev.dunlin.controlplane.v1.ChangeResponse;
 import dev.dunlin.controlplane.workflow.Changes;
@@ -61,7 +63,7 @@ final class ChangeCalls {
             throw new Refused(
                     Refused.Code.INVALID,
                     "a limit of latency or lag must be 0 (none) or more",
-                    "clusterctl rebalance --help");
+                    clusterctl("rebalance --help"));
         }
         return new Order(
                 requestId,

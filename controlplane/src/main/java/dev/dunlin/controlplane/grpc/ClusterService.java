@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.events.EventRecorder;
 import dev.dunlin.controlplane.health.HealthChecks;
@@ -90,7 +92,7 @@ public final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplB
             throw new Refused(
                     Refused.Code.INVALID,
                     "not an address: \"" + text + "\"; wanted HOST:PORT",
-                    "clusterctl status");
+                    clusterctl("status"));
         }
         return address;
     }

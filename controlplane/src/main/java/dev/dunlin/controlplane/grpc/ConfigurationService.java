@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.protobuf.ByteString;
@@ -165,7 +167,7 @@ public final class ConfigurationService
                     throw new Refused(
                             Refused.Code.INVALID,
                             "the request needs a change",
-                            "clusterctl config --help");
+                            clusterctl("config --help"));
         };
     }
 
@@ -212,7 +214,7 @@ public final class ConfigurationService
                     throw new Refused(
                             Refused.Code.INVALID,
                             "the kind must be a setting, a user or a library",
-                            "clusterctl config --help");
+                            clusterctl("config --help"));
         };
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.inventory.Inventory;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
@@ -44,7 +46,7 @@ public final class DurabilityService extends DurabilityServiceGrpc.DurabilitySer
                     throw new Refused(
                             Refused.Code.INVALID,
                             "the mode must be lossless or async",
-                            "clusterctl durability --help");
+                            clusterctl("durability --help"));
         };
     }
 
@@ -57,7 +59,7 @@ public final class DurabilityService extends DurabilityServiceGrpc.DurabilitySer
                     throw new Refused(
                             Refused.Code.INVALID,
                             "the strength must be disk or memory",
-                            "clusterctl durability --help");
+                            clusterctl("durability --help"));
         };
     }
 
@@ -114,7 +116,7 @@ public final class DurabilityService extends DurabilityServiceGrpc.DurabilitySer
             throw new Refused(
                     Refused.Code.INVALID,
                     "slots cannot both come from a backup and start empty",
-                    "clusterctl recover --help");
+                    clusterctl("recover --help"));
         }
         return Recover.Missing.BACKUP;
     }

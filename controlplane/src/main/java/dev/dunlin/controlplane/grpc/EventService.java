@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.controlplane.events.Event;
 import dev.dunlin.controlplane.events.EventLog;
 import dev.dunlin.controlplane.v1.EventServiceGrpc;
@@ -82,7 +84,7 @@ public final class EventService extends EventServiceGrpc.EventServiceImplBase {
                             + LIMIT_MAX
                             + ", and the kinds are "
                             + String.join(", ", known),
-                    "clusterctl events --help");
+                    clusterctl("events --help"));
         }
         return event ->
                 event.number() > request.getAfter()

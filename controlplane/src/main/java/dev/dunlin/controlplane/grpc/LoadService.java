@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.protobuf.ByteString;
@@ -57,7 +59,7 @@ public final class LoadService extends LoadServiceGrpc.LoadServiceImplBase {
                     throw new Refused(
                             Refused.Code.INVALID,
                             "this control plane does not know that metric",
-                            "clusterctl rebalance --help");
+                            clusterctl("rebalance --help"));
         };
     }
 
@@ -174,7 +176,7 @@ public final class LoadService extends LoadServiceGrpc.LoadServiceImplBase {
                 throw new Refused(
                         Refused.Code.INVALID,
                         "at most " + BIG_KEYS_MAX + " keys can be listed",
-                        "clusterctl big-keys --help");
+                        clusterctl("big-keys --help"));
             }
             try {
                 scan(
@@ -187,7 +189,7 @@ public final class LoadService extends LoadServiceGrpc.LoadServiceImplBase {
                                 ? Refused.Code.DENIED
                                 : Refused.Code.UNREACHABLE,
                         "the scan has stopped at " + e.text(),
-                        e.adviceOr("clusterctl check"));
+                        e.adviceOr(clusterctl("check")));
             }
         });
     }

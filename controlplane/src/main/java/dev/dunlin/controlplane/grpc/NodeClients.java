@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
@@ -32,7 +34,7 @@ record NodeClients(NodeClient client) {
                                 new Refused(
                                         Refused.Code.NOT_FOUND,
                                         "no member with an address has this id",
-                                        "clusterctl status"));
+                                        clusterctl("status")));
         try {
             return parse(client.ask(address, "CLIENT", "LIST").string());
         } catch (NodeException e) {
@@ -43,7 +45,7 @@ record NodeClients(NodeClient client) {
                             + (e.isTransient()
                                     ? ""
                                     : "; the control plane's user needs +client|list"),
-                    "clusterctl check");
+                    clusterctl("check"));
         }
     }
 

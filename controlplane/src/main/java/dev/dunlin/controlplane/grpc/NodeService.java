@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.v1.AddNodeRequest;
@@ -79,7 +81,7 @@ public final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
                         throw new Refused(
                                 Refused.Code.INVALID,
                                 "the first word must be the name of a command; give each argument as a word of its own",
-                                "clusterctl call --help");
+                                clusterctl("call --help"));
                     }
                     return calls.run(changes.snapshot().topology(), request);
                 });

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
@@ -45,7 +47,7 @@ public final class PlanService extends PlanServiceGrpc.PlanServiceImplBase {
             case SPREAD_REPLICAS -> new Maintenance(changes).spreadReplicas();
             case GOAL_NOT_SET ->
                     throw new Refused(
-                            Refused.Code.INVALID, "the plan needs a goal", "clusterctl --help");
+                            Refused.Code.INVALID, "the plan needs a goal", clusterctl("--help"));
         };
     }
 
@@ -87,7 +89,7 @@ public final class PlanService extends PlanServiceGrpc.PlanServiceImplBase {
                 throw new Refused(
                         Refused.Code.INVALID,
                         "not a slot range: " + range.getFirst() + "-" + range.getLast(),
-                        "clusterctl reshard --help");
+                        clusterctl("reshard --help"));
             }
             slots.add(new SlotRange(range.getFirst(), range.getLast()));
         }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.controlplane.events.EventRecorder;
 import dev.dunlin.controlplane.v1.CancelWorkflowRequest;
 import dev.dunlin.controlplane.v1.GetWorkflowRequest;
@@ -99,7 +101,7 @@ public final class WorkflowService extends WorkflowServiceGrpc.WorkflowServiceIm
                         new Refused(
                                 Refused.Code.NOT_FOUND,
                                 "there is no workflow " + id,
-                                "clusterctl workflow list"));
+                                clusterctl("workflow list")));
     }
 
     /// Changes a workflow.

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.BackupStatus;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.Info;
@@ -41,9 +45,12 @@ final class BackupChecks {
                                 "restore PLACE --flush --slots",
                                 slots.toString().replace(' ', ',')))
                 .noting(
-                        "unless a restore is still running; give the backup location"
-                                + " and any --to-time of the one that was interrupted."
-                                + " clusterctl recover --accept-data-loss instead serves the keys that were loaded");
+                        Advice.of(
+                                "unless a restore is still running; give the backup location"
+                                        + " and any --to-time of the one that was interrupted."
+                                        + " ",
+                                clusterctl("recover --accept-data-loss"),
+                                " instead serves the keys that were loaded"));
     }
 
     private static String place(BackupStatus status) {

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.controlplane.health.Finding.Check;
 import dev.dunlin.controlplane.health.Finding.Severity;
 import dev.dunlin.controlplane.inventory.Copy;
@@ -37,7 +41,7 @@ final class CopyChecks {
             return delete.noting(
                     "keep it if you may have to undo a later deletion, flush or restore");
         }
-        String otherwise = "if you do not need it, delete it with " + delete.line();
+        Advice otherwise = Advice.of("if you do not need it, delete it with ", delete.command());
         if (copy.coverage() instanceof Coverage.Merged) {
             return Remedy.NONE.noting(otherwise);
         }
@@ -45,9 +49,12 @@ final class CopyChecks {
             return Remedy.clusterctl(
                             "set-aside merge", copy.place(), copy.name(), "--to", "DIRECTORY")
                     .noting(
-                            "this only fetches the copy, because a merge refuses damaged files; for an AOF, run dunlin-node check-aof --fix on its manifest,"
-                                    + " then clusterctl set-aside merge --file DIRECTORY --dry-run; "
-                                    + otherwise);
+                            Advice.of(
+                                    "this only fetches the copy, because a merge refuses damaged files; for an AOF, run dunlin-node check-aof --fix on its manifest,"
+                                            + " then ",
+                                    clusterctl("set-aside merge --file DIRECTORY --dry-run"),
+                                    "; ",
+                                    otherwise));
         }
         return merge(copy, copy.place(), copy.name()).noting(otherwise);
     }
@@ -98,9 +105,10 @@ final class CopyChecks {
                     Remedy.NONE.noting(
                             "if its files are left, start it where it can reach the other nodes"));
         }
-        String reuse =
-                "to use the node again, send it CLUSTER RESET HARD and add it with "
-                        + Remedy.clusterctl("add-node", copy.place()).line();
+        Advice reuse =
+                Advice.of(
+                        "to use the node again, send it CLUSTER RESET HARD and add it with ",
+                        clusterctl("add-node", copy.place()));
         return new Finding(
                 Check.LOST_NODE_RETURNED,
                 Severity.WARN,

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.feed.FeedStatus;
 import dev.dunlin.base.feed.PartnerAnswer;
 import dev.dunlin.controlplane.health.Finding.Check;
@@ -15,7 +21,9 @@ final class PairChecks {
     private static final Remedy FOLLOW =
             Remedy.clusterctl("standby status --from", "HOST:PORT")
                     .noting(
-                            "see that clusterctl standby follow runs for this cluster, and read its warnings");
+                            "see that "
+                                    + commandName("standby follow")
+                                    + " runs for this cluster, and read its warnings");
 
     private PairChecks() {}
 
@@ -54,7 +62,9 @@ final class PairChecks {
                     Severity.ERROR,
                     "its shards without a role refuse writes and fail /active, because its partner has not answered",
                     FOLLOW.noting(
-                            "see that its follower runs; if no other cluster has the data, run clusterctl standby activate"));
+                            Advice.of(
+                                    "see that its follower runs; if no other cluster has the data, run ",
+                                    clusterctl("standby activate"))));
         }
         if (answers.contains(PartnerAnswer.NOT_ASKED)) {
             return one(

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.controlplane.inventory.Copy;
@@ -26,8 +30,10 @@ record RecoveryAdvice(Survivors survivors, Inventory inventory) {
                 snapshot.topology().nodes().stream().filter(survivors::isLoading).findFirst();
         if (loading.isPresent()) {
             return Remedy.WATCH.noting(
-                    loading.get().name()
-                            + " is loading its data; run clusterctl check when it has loaded");
+                    Advice.of(
+                            loading.get().name() + " is loading its data; run ",
+                            clusterctl("check"),
+                            " when it has loaded"));
         }
         Optional<String> reached = survivors.partlyReached();
         if (reached.isPresent()) {
@@ -53,7 +59,7 @@ record RecoveryAdvice(Survivors survivors, Inventory inventory) {
                         ? "the newest copy of each stopped shard is promoted"
                         : START_FIRST;
         if (doubtful.isEmpty()) {
-            return Remedy.clusterctl("recover").noting(note + otherCopies(shards, null));
+            return Remedy.clusterctl("recover").noting(Advice.of(note, otherCopies(shards, null)));
         }
         Copy source = doubtful.getFirst().source(inventory.isUpToDate()).orElse(null);
         boolean survivorsAreNewer =
@@ -69,11 +75,12 @@ record RecoveryAdvice(Survivors survivors, Inventory inventory) {
                         .noneMatch(copy -> copy.kind() == Copy.Kind.ARCHIVE)) {
             return Remedy.clusterctl("recover")
                     .noting(
-                            note
-                                    + "; the survivors are newer than "
-                                    + source.text()
-                                    + ". If you have a later backup, add --from PLACE"
-                                    + otherCopies(shards, null));
+                            Advice.of(
+                                    note
+                                            + "; the survivors are newer than "
+                                            + source.text()
+                                            + ". If you have a later backup, add --from PLACE",
+                                    otherCopies(shards, null)));
         }
         Remedy command =
                 source != null
@@ -89,15 +96,16 @@ record RecoveryAdvice(Survivors survivors, Inventory inventory) {
             command = command.with("--spare", "HOST:PORT");
         }
         return command.noting(
-                note
-                        + (command.arguments().contains("--from")
-                                ? ""
-                                : "; with a backup, use --from PLACE instead")
-                        + (survivorsAreNewer
-                                ? "; that place may have newer data than the nodes know of. The command keeps the data of a survivor that is newer"
-                                : "")
-                        + (spares == 0 ? "" : "; HOST:PORT is an empty node")
-                        + otherCopies(shards, source));
+                Advice.of(
+                        note
+                                + (command.arguments().contains("--from")
+                                        ? ""
+                                        : "; with a backup, use --from PLACE instead")
+                                + (survivorsAreNewer
+                                        ? "; that place may have newer data than the nodes know of. The command keeps the data of a survivor that is newer"
+                                        : "")
+                                + (spares == 0 ? "" : "; HOST:PORT is an empty node"),
+                        otherCopies(shards, source)));
     }
 
     private static boolean hasNewestSurvivor(ShardCopies shard) {
@@ -133,14 +141,14 @@ record RecoveryAdvice(Survivors survivors, Inventory inventory) {
     }
 
     /// {@return what to do about a newer copy that `recover` cannot load; empty if there is none}
-    private String otherCopies(List<ShardCopies> shards, @Nullable Copy source) {
+    private Advice otherCopies(List<ShardCopies> shards, @Nullable Copy source) {
         return shards.stream()
                 .filter(shard -> survivors.isStopped(shard.shard()))
                 .flatMap(shard -> shard.newerThanNodes().stream())
                 .filter(copy ->
                         !copy.isLoadable() && (source == null || copy.timeMs() > source.timeMs()))
                 .findFirst()
-                .map(copy -> "; " + copy.newerCopyAdvice())
-                .orElse("");
+                .map(copy -> Advice.of("; ", copy.newerCopyAdvice()))
+                .orElse(Advice.of());
     }
 }

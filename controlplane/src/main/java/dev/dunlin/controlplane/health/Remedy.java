@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
+import dev.dunlin.base.advice.AdvisedCommand;
+
 import dev.dunlin.base.advice.Advice;
 
 import dev.dunlin.base.advice.ShellWords;
@@ -44,7 +46,7 @@ public record Remedy(List<String> arguments, Advice advice) {
     }
 
     public Remedy noting(String text) {
-        return new Remedy(arguments, text);
+        return new Remedy(arguments, Advice.relayed(text));
     }
 
     public Remedy noting(Advice text) {
@@ -56,7 +58,15 @@ public record Remedy(List<String> arguments, Advice advice) {
         return advice.text();
     }
 
-    /// {@return the command, quoted for a shell}
+    /// {@return the command, for the note of another remedy}
+    public Advice command() {
+        return arguments.size() > 1 && arguments.getFirst().equals(Advice.PROGRAM)
+                ? new AdvisedCommand(
+                        arguments.subList(1, arguments.size()), AdvisedCommand.Target.THIS)
+                : Advice.of(line());
+    }
+
+    /// {@return the command as plain text, quoted for a shell}
     public String line() {
         return ShellWords.line(arguments);
     }

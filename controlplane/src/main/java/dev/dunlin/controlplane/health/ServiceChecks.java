@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.service.Problem;
 import dev.dunlin.base.service.ReceivedReport;
 import dev.dunlin.base.service.ServiceReport;
@@ -94,7 +96,7 @@ final class ServiceChecks {
                 + last.report().problems().stream()
                         .filter(problem -> problem.kind() == Problem.Kind.ERROR)
                         .findFirst()
-                        .map(problem -> ": " + problem.what())
+                        .map(problem -> ": " + problem.whatWithoutAdvice())
                         .orElse("");
     }
 
@@ -115,10 +117,7 @@ final class ServiceChecks {
 
     /// @param keepsSlots whether the standby does. Then `standby status` has the follower's commands, with the right clusters
     private static Finding finding(ServiceReport report, Problem problem, boolean keepsSlots) {
-        boolean refers =
-                keepsSlots
-                        && report.service() == Service.STANDBY
-                        && problem.sentence().contains("clusterctl ");
+        boolean refers = keepsSlots && report.service() == Service.STANDBY && problem.hasCommands();
         Check check =
                 switch (problem.kind()) {
                     case ERROR -> Check.FOLLOWER_FAILING;
@@ -134,8 +133,8 @@ final class ServiceChecks {
                         + " ("
                         + report.state().word()
                         + ")",
-                refers ? problem.whatWithoutAdvice() : problem.what(),
-                refers ? STATUS : Remedy.NONE.noting(problem.next()));
+                refers ? Advice.of(problem.whatWithoutAdvice()) : problem.statement(),
+                refers ? STATUS : Remedy.NONE.noting(problem.advice()));
     }
 
     private static Finding rehearsal(ClusterSnapshot snapshot, ReceivedReport last) {
@@ -146,13 +145,13 @@ final class ServiceChecks {
                     Check.REHEARSAL_FAILED,
                     Severity.WARN,
                     "archive",
-                    subject + " failed: " + cause.what(),
+                    Advice.of(subject + " failed: ", cause.statement()),
                     Remedy.clusterctl(
                                     "rehearse",
                                     ProtectionChecks.archivePlace(snapshot),
                                     "--seed",
                                     "HOST:PORT")
-                            .noting(cause.next()));
+                            .noting(cause.advice()));
         }
         ServiceReport.Result result = last.report().result();
         return new Finding(

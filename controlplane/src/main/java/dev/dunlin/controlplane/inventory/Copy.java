@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.inventory;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.advice.ShellWords;
 import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotSet;
@@ -67,19 +71,27 @@ public record Copy(
     }
 
     /// {@return that it is newer than the data of a recovery, and how to use it}
-    public String newerCopyAdvice() {
-        return text()
-                + " is newer: "
-                + switch (kind) {
+    public Advice newerCopyAdvice() {
+        return Advice.of(
+                text() + " is newer: ",
+                switch (kind) {
                     case BACKUP, ARCHIVE -> "load it with --from " + ShellWords.quoted(place);
                     case STANDBY ->
-                            "promote it, or save it with clusterctl backup PLACE --seed "
-                                    + (place.isEmpty() ? "HOST:PORT" : place)
-                                    + " and recover --from PLACE";
+                            Advice.of(
+                                    "promote it, or save it with ",
+                                    clusterctl(
+                                            "backup PLACE --seed",
+                                            (place.isEmpty() ? "HOST:PORT" : place)),
+                                    " and recover --from PLACE");
                     case LAST_SIZE, NODE, LOST_NODE, SET_ASIDE ->
-                            "add its keys afterwards with clusterctl set-aside merge "
-                                    + (place + " " + name).strip();
-                };
+                            Advice.of(
+                                    "add its keys afterwards with ",
+                                    clusterctl(
+                                            "set-aside merge",
+                                            Stream.of(place, name)
+                                                    .filter(word -> !word.isEmpty())
+                                                    .toArray()));
+                });
     }
 
     /// {@return it in words, for a finding or a warning}

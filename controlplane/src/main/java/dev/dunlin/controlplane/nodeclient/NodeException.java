@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.nodeclient;
 
+import dev.dunlin.base.advice.Advice;
+
+import static dev.dunlin.base.advice.Advice.commandName;
+
 import dev.dunlin.base.cluster.HostPort;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -165,7 +169,9 @@ public final class NodeException extends Exception {
         if (text.contains("protected mode")) {
             return "give the node a password, and the control plane the same with --password-file FILE";
         }
-        return "give the nodes' password with --password-file FILE (and --user NAME) to the control plane, to clusterctl up, or to a command with --seed";
+        return "give the nodes' password with --password-file FILE (and --user NAME) to the control plane, to "
+                + commandName("up")
+                + ", or to a command with --seed";
     }
 
     private static Reason reasonOf(String text) {
@@ -255,6 +261,10 @@ public final class NodeException extends Exception {
     /// `otherwise`}
     public String adviceOr(String otherwise) {
         return advice.isEmpty() ? otherwise : advice;
+    }
+
+    public Advice adviceOr(Advice otherwise) {
+        return advice.isEmpty() ? otherwise : Advice.of(advice);
     }
 
     /// {@return the message; never null}

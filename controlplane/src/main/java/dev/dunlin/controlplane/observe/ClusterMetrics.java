@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.observe;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
 import dev.dunlin.base.cluster.OpenSlot;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.controlplane.health.ConfigurationChecks;
@@ -33,7 +35,7 @@ public final class ClusterMetrics {
                 () -> poller.last().unixMs() / 1000.0);
         gauges.series(
                 "findings",
-                "What clusterctl check would report.",
+                "What " + commandName("check") + " would report.",
                 List.of("check", "severity"),
                 out -> findings(poller.last(), out));
         gauges.series(

@@ -90,10 +90,12 @@ final class BackupItems {
 
     private static void fail(
             Inspection check, Finding finding, String chartValues, String chartNote) {
-        check.fail(
-                finding.check().name(),
-                finding.object(),
-                finding.evidence(),
-                check.orInChart(finding.remedy(), chartValues, chartNote));
+        check.add(
+                new Remark(
+                        finding.check().name(),
+                        Finding.Severity.WARN,
+                        finding.object(),
+                        finding.seen(),
+                        check.orInChart(finding.remedy(), chartValues, chartNote)));
     }
 }

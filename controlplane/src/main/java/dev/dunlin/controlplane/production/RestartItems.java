@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.production;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.ProbeResult;
 import dev.dunlin.base.cluster.ProbeResult.Kind;
@@ -70,14 +74,20 @@ final class RestartItems {
                                         + "\" "
                                         + result.text()),
                 "LOGIN_NOT_SAVED",
-                "store the user with clusterctl user set, or correct the node's files");
+                Advice.of(
+                        "store the user with ",
+                        clusterctl("user set"),
+                        ", or correct the node's files"));
         fail(
                 check,
                 members,
                 RestartItems::changedSettings,
                 "SETTINGS_NOT_SAVED",
-                "to keep the running values, store them with clusterctl config set, or write them into redis.conf;"
-                        + " to use those of the file, restart one node at a time");
+                Advice.of(
+                        "to keep the running values, store them with ",
+                        clusterctl("config set"),
+                        ", or write them into redis.conf;"
+                                + " to use those of the file, restart one node at a time"));
     }
 
     private static Stream<String> changedSettings(Member node) {
@@ -166,6 +176,15 @@ final class RestartItems {
             Function<Member, Stream<String>> evidence,
             String id,
             String advice) {
+        fail(check, members, evidence, id, Advice.of(advice));
+    }
+
+    private static void fail(
+            Inspection check,
+            List<Member> members,
+            Function<Member, Stream<String>> evidence,
+            String id,
+            Advice advice) {
         check.report(members, evidence, id, Severity.WARN, Remedy.NONE.noting(advice));
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.reconcile;
 
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.controlplane.planner.PlacementPlanner;
@@ -25,7 +27,16 @@ public sealed interface Decision {
     }
 
     /// Nothing can be done, or should be done yet.
-    record Wait(String text) implements Decision {}
+    record Wait(Advice advice) implements Decision {
+        public Wait(String text) {
+            this(Advice.of(text));
+        }
+
+        @Override
+        public String text() {
+            return advice.text();
+        }
+    }
 
     /// Forms a cluster out of blank nodes.
     record Form(List<List<HostPort>> shards) implements Decision {

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.reconcile;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
@@ -83,9 +87,12 @@ final class DurabilityRules {
         }
         boolean joined = observation.nodes().get(place) instanceof NodeObservation.Member;
         return new Decision.Wait(
-                "a lossless shard has lost every copy of its data; to start it empty: clusterctl accept-data-loss "
-                        + place
-                        + (joined ? "" : " --in-place-of " + lost.id()));
+                Advice.of(
+                        "a lossless shard has lost every copy of its data; to start it empty: ",
+                        joined
+                                ? clusterctl("accept-data-loss", place)
+                                : clusterctl(
+                                        "accept-data-loss", place, "--in-place-of", lost.id())));
     }
 
     private boolean anyHasRecord() {

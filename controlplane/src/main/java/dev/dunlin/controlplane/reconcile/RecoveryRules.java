@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.reconcile;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
@@ -62,8 +66,9 @@ final class RecoveryRules {
 
     private static Decision waiting(String cause) {
         return new Decision.Wait(
-                cause
-                        + "; start the nodes that are down, or if they are gone for good: clusterctl recover");
+                Advice.of(
+                        cause + "; start the nodes that are down, or if they are gone for good: ",
+                        clusterctl("recover")));
     }
 
     /// In lossless mode only an operator may give up writes.
@@ -110,8 +115,10 @@ final class RecoveryRules {
                 return served
                         ? new Decision.Reset(place)
                         : new Decision.Wait(
-                                place
-                                        + " was declared lost, and keeps its data until all slots are served; if that lasts: clusterctl recover");
+                                Advice.of(
+                                        place
+                                                + " was declared lost, and keeps its data until all slots are served; if that lasts: ",
+                                        clusterctl("recover")));
             }
         }
         return null;

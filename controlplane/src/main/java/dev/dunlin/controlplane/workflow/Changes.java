@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
@@ -89,7 +93,7 @@ public final class Changes {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     "this control plane knows no cluster yet",
-                    "clusterctl up");
+                    clusterctl("up"));
         }
         try {
             return known.snapshot();
@@ -100,7 +104,7 @@ public final class Changes {
             throw new Refused(
                     Refused.Code.UNREACHABLE,
                     "no node answers; last error: " + e.text(),
-                    e.adviceOr("clusterctl up"));
+                    e.adviceOr(clusterctl("up")));
         }
     }
 
@@ -154,7 +158,7 @@ public final class Changes {
                         "workflow "
                                 + last.id()
                                 + " has begun to create a cluster of these nodes, and has failed; it can continue",
-                        "clusterctl workflow retry " + last.id());
+                        clusterctl("workflow retry", last.id()));
             }
         }
     }
@@ -214,7 +218,7 @@ public final class Changes {
             throw new Refused(
                     Refused.Code.INVALID,
                     "a replica owns no slots, so there is nothing to rebalance",
-                    "clusterctl add-node --help");
+                    clusterctl("add-node --help"));
         }
         var snapshot = settled();
         Topology topology = snapshot.topology();
@@ -265,8 +269,11 @@ public final class Changes {
         if (!small.isEmpty()) {
             throw PlanCheck.noRoom(
                     small.getFirst(),
-                    "raise maxmemory on "
-                            + (joining.size() == 1 ? joining.getFirst().address() : "that node"));
+                    Advice.of(
+                            "raise maxmemory on "
+                                    + (joining.size() == 1
+                                            ? joining.getFirst().address()
+                                            : "that node")));
         }
         return checked(
                 voterSetting()
@@ -372,7 +379,7 @@ public final class Changes {
             throw new Refused(
                     Refused.Code.INVALID,
                     "the threshold must be at least 0 and below 1 (0.02 is two percent)",
-                    "clusterctl rebalance --help");
+                    clusterctl("rebalance --help"));
         }
     }
 
@@ -390,7 +397,7 @@ public final class Changes {
                                 + node.name()
                                 + " must be a number from 0 up, not "
                                 + weight.getValue(),
-                        "clusterctl rebalance --help");
+                        clusterctl("rebalance --help"));
             }
             byId.put(node.id(), weight.getValue());
         }
@@ -437,7 +444,7 @@ public final class Changes {
             throw new Refused(
                     Refused.Code.INVALID,
                     "min-copies must be from 1 to " + Durability.COPIES_MAX,
-                    "clusterctl durability --help");
+                    clusterctl("durability --help"));
         }
         var snapshot = settled();
         return withDirectives(SwitchDurability.toLossless(snapshot, copiesMin, strength), snapshot);
@@ -500,7 +507,7 @@ public final class Changes {
         String requestId = order.requestId();
         if (plan.steps().isEmpty()) {
             throw new Refused(
-                    Refused.Code.PRECONDITION, "the plan changes nothing", "clusterctl status");
+                    Refused.Code.PRECONDITION, "the plan changes nothing", clusterctl("status"));
         }
         try {
             if (!requestId.isEmpty()) {
@@ -535,7 +542,7 @@ public final class Changes {
             throw new Refused(
                     Refused.Code.STALE_PLAN,
                     mismatch.get(),
-                    "clusterctl status, to see which cluster this is");
+                    Advice.of(clusterctl("status"), ", to see which cluster this is"));
         }
         if (needsLayout) {
             requireFingerprint(now, plan.fingerprint());
@@ -570,9 +577,10 @@ public final class Changes {
     private Plan checked(Plan draft, ClusterSnapshot snapshot, List<NodeProbe> joining)
             throws Refused {
         Plan plan = LosslessPlans.moving(draft, snapshot);
-        var warnings = new ArrayList<>(drainedWarnings(plan, snapshot));
-        warnings.addAll(OneShardPlans.warnings(plan, snapshot));
-        warnings.addAll(VoterPlans.warnings(plan, snapshot, joining));
+        plan =
+                plan.withWarnings(drainedWarnings(plan, snapshot))
+                        .withWarnings(OneShardPlans.warnings(plan, snapshot));
+        var warnings = new ArrayList<>(VoterPlans.warnings(plan, snapshot, joining));
         try {
             PlanCheck check = awaitReplicas(plan, snapshot);
             warnings.addAll(check.checkMoves());
@@ -581,7 +589,7 @@ public final class Changes {
             throw new Refused(
                     Refused.Code.UNREACHABLE,
                     "memory cannot be checked: " + e.text(),
-                    e.adviceOr("clusterctl check"));
+                    e.adviceOr(clusterctl("check")));
         }
         warnings.addAll(new ConfigurationPlans(known, snapshot).warnings(plan));
         return keep(withSize(plan.withWarnings(warnings), snapshot));
@@ -623,7 +631,9 @@ public final class Changes {
                             "slots cannot move to "
                                     + e.text()
                                     + ", so a failover would lose their keys",
-                            "clusterctl status --watch (run the command again when the replica is in sync, or remove it)");
+                            Advice.of(
+                                    clusterctl("status --watch"),
+                                    " (run the command again when the replica is in sync, or remove it)"));
                 }
             }
             try {
@@ -657,7 +667,7 @@ public final class Changes {
                     throw new Refused(
                             Refused.Code.UNREACHABLE,
                             "keys cannot be counted: " + e.text(),
-                            "clusterctl check");
+                            clusterctl("check"));
                 }
             }
         }

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
@@ -32,7 +36,7 @@ public final class ClusterNames {
     public ClusterIdentity rename(String name) throws Refused, InterruptedException {
         if (!ClusterIdentity.validName(name)) {
             throw new Refused(
-                    Refused.Code.INVALID, ClusterIdentity.NAME_RULE, "clusterctl name shop-eu");
+                    Refused.Code.INVALID, ClusterIdentity.NAME_RULE, clusterctl("name shop-eu"));
         }
         ClusterSnapshot snapshot = snapshotWithId();
         ClusterIdentity cluster = snapshot.identity().orElseThrow();
@@ -50,7 +54,7 @@ public final class ClusterNames {
                     : new Refused(
                             Refused.Code.UNREACHABLE,
                             "no node has confirmed the name: " + failure.text(),
-                            "clusterctl check");
+                            clusterctl("check"));
         }
         return new ClusterIdentity(cluster.id(), name);
     }
@@ -76,7 +80,7 @@ public final class ClusterNames {
                 throw new Refused(
                         Refused.Code.PRECONDITION,
                         "the cluster has no id, so it cannot have a name. It gets one when it is up, unless all nodes run Redis or an earlier release",
-                        "clusterctl check, or upgrade the nodes");
+                        Advice.of(clusterctl("check"), ", or upgrade the nodes"));
             }
             pacer.pause(ID_POLL, new CountDownLatch(1));
         }

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
@@ -136,7 +140,7 @@ public final class ConfigurationChanges {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     String.valueOf(e.getMessage()),
-                    "clusterctl call --primaries FUNCTION LIST WITHCODE");
+                    clusterctl("call --primaries FUNCTION LIST WITHCODE"));
         }
     }
 
@@ -144,7 +148,7 @@ public final class ConfigurationChanges {
         return new Refused(
                 Refused.Code.NOT_FOUND,
                 "there is no function library " + ItemText.text(name),
-                "clusterctl function get");
+                clusterctl("function get"));
     }
 
     /// {@return the changes of items of these kinds that have succeeded, newest first}
@@ -236,7 +240,7 @@ public final class ConfigurationChanges {
             throw new Refused(
                     Refused.Code.INVALID,
                     "the first line of a function library must be like: #!lua name=mylib",
-                    "clusterctl function --help");
+                    clusterctl("function --help"));
         }
         return plan(now ->
                 now.stored()
@@ -254,15 +258,15 @@ public final class ConfigurationChanges {
             reserved = commands.logins(changes.snapshot().answering(_ -> true));
         } catch (NodeException e) {
             throw new Refused(
-                    Refused.Code.UNREACHABLE, "no answer from " + e.text(), "clusterctl check");
+                    Refused.Code.UNREACHABLE, "no answer from " + e.text(), clusterctl("check"));
         }
-        var warnings = new ArrayList<String>();
+        var warnings = new ArrayList<Advice>();
         Plan plan =
                 plan(now -> {
                     var restore =
                             ConfigurationBackup.restore(
                                     StoredConfiguration.parse(content), now, except, reserved);
-                    warnings.addAll(restore.warnings());
+                    restore.warnings().forEach(warning -> warnings.add(Advice.of(warning)));
                     return now.stored().next(restore.set(), List.of());
                 });
         return changes.keep(plan.withWarnings(warnings));
@@ -299,9 +303,9 @@ public final class ConfigurationChanges {
                             Refused.Code.NOT_FOUND,
                             "the " + ItemText.text(item.toString()) + " is not stored",
                             switch (kind) {
-                                case SETTING -> "clusterctl config get";
-                                case USER -> "clusterctl user get";
-                                case LIBRARY -> "clusterctl call --primaries FUNCTION DELETE NAME";
+                                case SETTING -> clusterctl("config get");
+                                case USER -> clusterctl("user get");
+                                case LIBRARY -> clusterctl("call --primaries FUNCTION DELETE NAME");
                             });
                 }
             }
@@ -358,13 +362,13 @@ public final class ConfigurationChanges {
             throw new Refused(
                     Refused.Code.INVALID,
                     String.valueOf(e.getMessage()),
-                    "clusterctl user --help (or config, function)");
+                    Advice.of(clusterctl("user --help"), " (or config, function)"));
         }
         List<HostPort> outdated =
                 snapshot.answering(node ->
                         Info.configurationVersion(snapshot.infoOf(node)) != now.stored().version());
         var steps = new ArrayList<Step>();
-        var warnings = new ArrayList<String>();
+        var warnings = new ArrayList<Advice>();
         if (!next.changedSince(now.stored()).isEmpty() || !outdated.isEmpty()) {
             var previews = preconditions.require(now.stored(), next);
             ClusterConfiguration after = now.with(next, previews);
@@ -374,9 +378,10 @@ public final class ConfigurationChanges {
                     preconditions.away(previews.keySet()).stream().map(ClusterNode::name).toList();
             if (!away.isEmpty()) {
                 warnings.add(
-                        "no answer from "
-                                + ItemText.nodes(away)
-                                + "; a node that returns fetches this version before it serves, unless it runs an older release");
+                        Advice.of(
+                                "no answer from "
+                                        + ItemText.nodes(away)
+                                        + "; a node that returns fetches this version before it serves, unless it runs an older release"));
             }
         }
         return changes.keep(

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.controlplane.workflow.journal.ConfigurationFiles;
@@ -56,7 +60,7 @@ final class ConfigurationRollback {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     "that version cannot be read: " + e,
-                    "clusterctl config history");
+                    clusterctl("config history"));
         }
         if (version == null ? !found : earlier.version() != version) {
             throw notInHistory(version == null ? "such change" : "version " + version);
@@ -67,7 +71,7 @@ final class ConfigurationRollback {
         return new Refused(
                 Refused.Code.NOT_FOUND,
                 "the history of this control plane has no " + what,
-                "clusterctl config history --all (or set the values again)");
+                Advice.of(clusterctl("config history --all"), " (or set the values again)"));
     }
 
     /// {@return the kinds of the items that the change has touched}

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.controlplane.load.BigKeyScan;
 import dev.dunlin.controlplane.load.LoadSample;
@@ -49,7 +51,7 @@ public final class LoadChanges {
                             + " seconds, with at most "
                             + LoadSample.KEYS_MAX
                             + " keys",
-                    "clusterctl top --help");
+                    clusterctl("top --help"));
         }
         Pacer pacer = changes.runner().pacer();
         var sample =
@@ -102,7 +104,7 @@ public final class LoadChanges {
             throw new Refused(
                     Refused.Code.INVALID,
                     "a slot is a number from 0 to " + (Slot.COUNT - 1),
-                    "clusterctl locate KEY");
+                    clusterctl("locate KEY"));
         }
         ClusterSnapshot snapshot = changes.settled();
         return changes.checked(

@@ -39,7 +39,7 @@ record LosslessDirectives(ConfigurationChanges configuration, ClusterSnapshot sn
             var steps = new ArrayList<>(plan.steps());
             // The steps before it write the append-only files one node at a time.
             steps.addAll(enabling.size(), storing.steps());
-            return plan.withSteps(steps).withWarnings(storing.warnings());
+            return plan.withSteps(steps).withWarnings(storing.typedWarnings());
         } catch (Refused e) {
             if (!agrees(stored, wanted, true)) {
                 throw e;

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
@@ -76,12 +80,12 @@ public final class Maintenance {
         throw new Refused(
                 Refused.Code.BUSY,
                 "workflow " + restart.id() + " has not ended, and restarts other nodes than these",
-                "clusterctl restart"
-                        + (names.size() == snapshot.topology().nodes().size()
-                                ? ""
-                                : " " + String.join(" ", names))
-                        + " (to continue it), or clusterctl workflow cancel "
-                        + restart.id());
+                Advice.of(
+                        names.size() == snapshot.topology().nodes().size()
+                                ? clusterctl("restart")
+                                : clusterctl("restart", names.toArray()),
+                        " (to continue it), or ",
+                        clusterctl("workflow cancel", restart.id())));
     }
 
     private static List<ClusterNode> nodes(ClusterSnapshot snapshot, List<String> targets)
@@ -139,7 +143,7 @@ public final class Maintenance {
                                                                         .collect(
                                                                                 Collectors.joining(
                                                                                         ", "))),
-                                        "clusterctl status"));
+                                        clusterctl("status")));
         return changes.keep(Drain.uncordon(snapshot, cordon, target.name()));
     }
 

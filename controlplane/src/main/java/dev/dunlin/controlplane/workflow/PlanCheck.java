@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeId;
@@ -66,7 +70,7 @@ final class PlanCheck {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     "the slots " + held + " cannot move while they wait for a backup",
-                    "clusterctl check");
+                    clusterctl("check"));
         }
         var warnings = new ArrayList<String>();
         for (NodeId id : targets()) {
@@ -77,9 +81,7 @@ final class PlanCheck {
             }
             var demand = target.demand(memory, incomingBytes(id));
             if (!demand.fits()) {
-                throw noRoom(
-                        demand.text(),
-                        "raise maxmemory on that node, delete keys, or add a shard (clusterctl add-node)");
+                throw noRoom(demand.text(), howToMakeRoom(memory));
             }
             if (demand.isTight()) {
                 warnings.add("nearly full: " + demand.text());
@@ -127,7 +129,30 @@ final class PlanCheck {
         }
     }
 
-    static Refused noRoom(String text, String next) {
+    /// A migration never evicts, so a full cache can shrink only after its limit was lowered for a moment.
+    private Advice howToMakeRoom(NodeMemory memory) {
+        long before = plan.shards().stream().filter(shard -> shard.slotsBefore() > 0).count();
+        long after = plan.shards().stream().filter(shard -> shard.slotsAfter() > 0).count();
+        if (after >= before) {
+            return Advice.of(
+                    "raise maxmemory on that node, delete keys, or add a shard (",
+                    clusterctl("add-node"),
+                    ")");
+        }
+        if (!memory.evicts() || memory.limitBytes() == NodeMemory.UNLIMITED) {
+            return Advice.of("raise maxmemory on the nodes that stay, or delete keys");
+        }
+        // A tenth less than the share, because sizes are estimates.
+        long kilobytes = memory.limitBytes() / 1024 * after / before * 9 / 10;
+        return Advice.of(
+                "to evict keys from all shards, run ",
+                clusterctl("config set", "maxmemory=" + kilobytes + "kb"),
+                " (then ",
+                clusterctl("config rollback"),
+                ", then this command again)");
+    }
+
+    static Refused noRoom(String text, Advice next) {
         return new Refused(Refused.Code.NO_ROOM, "not enough memory: " + text, next);
     }
 

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeId;
@@ -87,9 +91,9 @@ public record Recoveries(Changes changes) {
                             new Refused(
                                     refused.code(),
                                     refused.text(),
-                                    "clusterctl workflow cancel "
-                                            + other.id()
-                                            + ", then the same command again"))
+                                    Advice.of(
+                                            clusterctl("workflow cancel", other.id()),
+                                            ", then the same command again")))
                     .orElse(refused);
         }
     }
@@ -103,14 +107,14 @@ public record Recoveries(Changes changes) {
             throw new Refused(
                     Refused.Code.STALE_PLAN,
                     "another node has stopped answering",
-                    "clusterctl check");
+                    clusterctl("check"));
         }
         if (plan.stepsOf(Step.SetAside.class).stream()
                 .anyMatch(step -> step.reason().equals(SetAsideCopy.DAMAGED))) {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     "the last copy of a shard is damaged, and only an operator may give it up",
-                    "clusterctl check");
+                    clusterctl("check"));
         }
         return plan;
     }

@@ -121,6 +121,7 @@ public final class FakeCluster {
         /// Its `maxmemory`, 0 for none. A key takes [#KEY_BYTES].
         public long maxMemory;
 
+        boolean evicts;
         long evictedKeys;
         public final Map<String, String> moreInfo = new TreeMap<>();
 

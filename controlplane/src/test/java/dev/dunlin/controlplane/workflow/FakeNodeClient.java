@@ -216,6 +216,9 @@ public final class FakeNodeClient implements NodeClient {
                     info.put("used_memory", Long.toString(keys * FakeCluster.KEY_BYTES));
                     info.put("maxmemory", Long.toString(node.maxMemory));
                     info.putAll(node.moreInfo);
+                    if (node.evicts) {
+                        info.put("maxmemory_policy", "allkeys-lru");
+                    }
                     info.put("evicted_keys", Long.toString(node.evictedKeys));
                     for (FakeCluster.Node other : cluster.nodes.values()) {
                         if (node.id.equals(other.primary) && other.up && other.linkUp) {

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.context;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
@@ -149,7 +153,7 @@ public record StepContext(
                             e.reason().name(),
                             what + ": " + e.text(),
                             "nothing was changed by this step",
-                            "clusterctl check");
+                            clusterctl("check"));
                 }
                 missing = e.text();
             }
@@ -169,20 +173,28 @@ public record StepContext(
                         "NOT_SAFE",
                         "the recovery has ended, because " + obstacle,
                         "no slot has changed its owner",
-                        "clusterctl check");
+                        clusterctl("check"));
             } else if (late || nowNs - safeNs >= retry.deadline().toNanos()) {
                 throw new Failure.StepFailed(
                         "NOT_SAFE",
                         "cannot " + what + " now: " + obstacle,
                         "the steps before it are done, and no later one has begun",
-                        "clusterctl check, then the same command again (or clusterctl workflow retry WORKFLOW)");
+                        Advice.of(
+                                clusterctl("check"),
+                                ", then the same command again (or ",
+                                clusterctl("workflow retry WORKFLOW"),
+                                ")"));
             }
             if (late) {
                 throw new Failure.StepFailed(
                         "TIMEOUT",
                         what + ": not within " + deadline.toSeconds() + " s: " + missing,
                         "the steps before it are done",
-                        "clusterctl workflow retry WORKFLOW (after clusterctl check)");
+                        Advice.of(
+                                clusterctl("workflow retry WORKFLOW"),
+                                " (after ",
+                                clusterctl("check"),
+                                ")"));
             }
             meter.stalled(missing);
             pause(retry.poll());

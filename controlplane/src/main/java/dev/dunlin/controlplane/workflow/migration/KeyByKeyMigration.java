@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.migration;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.NodeMemory;
 import dev.dunlin.base.cluster.SlotSet;
@@ -278,7 +282,9 @@ final class KeyByKeyMigration {
                                 + ends.target().name()
                                 + " with different values, and it cannot be known which is newer",
                         ends.leave(slot).text(),
-                        "delete the copy that is wrong, then clusterctl workflow retry WORKFLOW");
+                        Advice.of(
+                                "delete the copy that is wrong, then ",
+                                clusterctl("workflow retry WORKFLOW")));
             }
         }
     }

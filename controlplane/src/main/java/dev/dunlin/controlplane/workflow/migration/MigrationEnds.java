@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.migration;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeFlags;
@@ -234,7 +236,7 @@ final class MigrationEnds {
                         + " nor to "
                         + step.targetName(),
                 "slots moved so far stay with " + step.targetName(),
-                "clusterctl check");
+                clusterctl("check"));
     }
 
     static boolean isOpen(Topology topology, int slot) {

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.migration;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
@@ -70,24 +74,41 @@ final class MigrationRetries {
                     "CANCELLED_HALF_MOVED",
                     "cancelled while slot " + slot + " could not be moved: " + e.text(),
                     left.text(),
-                    "clusterctl workflow retry WORKFLOW (after clusterctl check)");
+                    Advice.of(
+                            clusterctl("workflow retry WORKFLOW"),
+                            " (after ",
+                            clusterctl("check"),
+                            ")"));
         }
     }
 
     /// {@return what the operator can do after a step has failed for this reason}
-    static String remedy(Reason reason, ClusterNode target) {
+    static Advice remedy(Reason reason, ClusterNode target) {
         return switch (reason) {
             case KEY_REFUSED ->
-                    "split or delete the key, or raise the limit of a request at "
-                            + target.name()
-                            + " (docs/reference/limits.md), then clusterctl workflow retry WORKFLOW";
+                    Advice.of(
+                            "split or delete the key, or raise the limit of a request at "
+                                    + target.name()
+                                    + " (docs/reference/limits.md), then ",
+                            clusterctl("workflow retry WORKFLOW"));
             case NO_ROOM ->
-                    "raise maxmemory in the shard of "
-                            + target.name()
-                            + " or delete keys there, then clusterctl workflow retry WORKFLOW";
+                    Advice.of(
+                            "raise maxmemory in the shard of "
+                                    + target.name()
+                                    + " or delete keys there, then ",
+                            clusterctl("workflow retry WORKFLOW"));
             case REPLICA_NOT_IN_SYNC ->
-                    "clusterctl workflow retry WORKFLOW (when clusterctl status shows the replica in sync, or after removing it)";
-            default -> "clusterctl workflow retry WORKFLOW (after clusterctl check)";
+                    Advice.of(
+                            clusterctl("workflow retry WORKFLOW"),
+                            " (when ",
+                            clusterctl("status"),
+                            " shows the replica in sync, or after removing it)");
+            default ->
+                    Advice.of(
+                            clusterctl("workflow retry WORKFLOW"),
+                            " (after ",
+                            clusterctl("check"),
+                            ")");
         };
     }
 }

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.RestartLoss;
@@ -25,7 +29,7 @@ public final class AcceptLoss {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     node.name() + " does not answer; name a node of its shard that does",
-                    "clusterctl durability");
+                    clusterctl("durability"));
         }
         List<RestartLoss> losses = RestartLoss.of(snapshot.infoOf(node));
         if (!losses.isEmpty() && (!shard.newest().hasRecord() || shard.atPrimary().holdsTerm())) {
@@ -42,7 +46,7 @@ public final class AcceptLoss {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     best.name() + " has newer data than " + node.name() + ", and would discard it",
-                    "clusterctl recover (or add --older-copy)");
+                    Advice.of(clusterctl("recover"), " (or add --older-copy)"));
         }
         if (survivors.lacksMajority()) {
             return Recover.plan(
@@ -50,7 +54,7 @@ public final class AcceptLoss {
                     Plan.Kind.ACCEPT_LOSS,
                     new Recover.Request(Recover.Missing.REFUSE, List.of(), node));
         }
-        List<String> warnings = new ArrayList<>();
+        List<Advice> warnings = new ArrayList<>();
         List<Step> steps =
                 new ArrayList<>(DataChoice.setAsideOthers(survivors, shard, node, warnings));
         steps.addAll(DataChoice.setAsideDamaged(survivors, node, warnings));
@@ -120,13 +124,13 @@ public final class AcceptLoss {
         if (!shard.newest().hasRecord()
                 && !(shard.isUnknown() && ShardDurability.anyHasRecord(snapshot))) {
             throw new Refused(
-                    Refused.Code.PRECONDITION, name + " is not lossless", "clusterctl recover");
+                    Refused.Code.PRECONDITION, name + " is not lossless", clusterctl("recover"));
         }
         if (shard.atPrimary().holdsTerm() && !new Survivors(snapshot).lacksKeepers(shard)) {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     name + " has a working primary, so there is no loss to accept",
-                    "clusterctl check");
+                    clusterctl("check"));
         }
         if (!shard.inSync().isEmpty()
                 && shard.inSync().stream().noneMatch(member -> member.id().equals(chosen))) {
@@ -137,9 +141,11 @@ public final class AcceptLoss {
                             + " is in the in-sync set of "
                             + name
                             + " and answers, so it is the better choice",
-                    "clusterctl check (if the keepers are gone for good: clusterctl accept-data-loss "
-                            + member
-                            + ")");
+                    Advice.of(
+                            clusterctl("check"),
+                            " (if the keepers are gone for good: ",
+                            clusterctl("accept-data-loss", member),
+                            ")"));
         }
     }
 

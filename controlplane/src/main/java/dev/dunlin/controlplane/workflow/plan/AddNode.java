@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.Topology;
@@ -42,7 +44,7 @@ public final class AddNode {
                                 new Refused(
                                         Refused.Code.PRECONDITION,
                                         "no primary is up to introduce the node to",
-                                        "clusterctl check"));
+                                        clusterctl("check")));
         var steps = new ArrayList<Step>();
         steps.add(new Step.JoinNodes(List.of(node.member()), SlotChanges.member(peer)));
         var shards = SlotChanges.table(topology, List.of());
@@ -80,7 +82,7 @@ public final class AddNode {
                         new Refused(
                                 Refused.Code.PRECONDITION,
                                 "no primary with slots is up",
-                                "clusterctl check"));
+                                clusterctl("check")));
     }
 
     private static Topology with(Topology topology, NodeProbe node) {

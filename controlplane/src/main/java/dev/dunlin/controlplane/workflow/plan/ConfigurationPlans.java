@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
@@ -46,7 +50,7 @@ public record ConfigurationPlans(KnownNodes known, ClusterSnapshot snapshot) {
                     "the configuration of "
                             + (own == null ? node.address() : "the primaries")
                             + " cannot be read",
-                    "clusterctl check");
+                    clusterctl("check"));
         }
         Set<ConfigItem> missing =
                 ConfigurationCopy.missing(primaries.values(), own, kinds).keySet();
@@ -113,7 +117,9 @@ public record ConfigurationPlans(KnownNodes known, ClusterSnapshot snapshot) {
                 .filter(node -> anyStored && Info.configurationVersion(node.info()) < 0)
                 .map(node ->
                         node.address()
-                                + " cannot store the configuration: it loses the copy at a restart, and clusterctl config, user and function are refused while it is a member")
+                                + " cannot store the configuration: it loses the copy at a restart, and "
+                                + commandName("config")
+                                + ", user and function are refused while it is a member")
                 .toList();
     }
 

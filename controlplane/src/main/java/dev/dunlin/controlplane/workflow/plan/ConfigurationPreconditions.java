@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
@@ -55,7 +59,9 @@ public record ConfigurationPreconditions(
                     "the stored configuration would be larger than "
                             + (StoredConfiguration.BYTES_MAX >> 20)
                             + " MiB",
-                    "clusterctl call --primaries --stdin FUNCTION LOAD REPLACE <FILE (for a large library)");
+                    Advice.of(
+                            clusterctl("call --primaries --stdin FUNCTION LOAD REPLACE"),
+                            " <FILE (for a large library)"));
         }
         var failures = new TreeMap<HostPort, NodeException>();
         Map<HostPort, Map<ConfigItem, String>> previews = previews(next, failures);
@@ -68,7 +74,12 @@ public record ConfigurationPreconditions(
             throw new Refused(
                     failures.isEmpty() ? Refused.Code.PRECONDITION : Refused.Code.UNREACHABLE,
                     withoutQuorum(previews.keySet()),
-                    "start them again, or clusterctl remove-node; until then, clusterctl call changes the nodes that answer");
+                    Advice.of(
+                            "start them again, or ",
+                            clusterctl("remove-node"),
+                            "; until then, ",
+                            clusterctl("call"),
+                            " changes the nodes that answer"));
         }
         if (ShardDurability.anyHasRecord(snapshot) && !keepsAof(before, next, previews)) {
             throw new Refused(
@@ -77,7 +88,7 @@ public record ConfigurationPreconditions(
                             + (next.value(APPEND_ONLY).isPresent()
                                     ? ""
                                     : ", and a node may not have that in its own files"),
-                    "clusterctl durability async");
+                    clusterctl("durability async"));
         }
         return previews;
     }
@@ -131,7 +142,7 @@ public record ConfigurationPreconditions(
                         Refused.Code.PRECONDITION,
                         node.name()
                                 + " is a redis-server or an older Dunlin, which cannot store the configuration",
-                        "upgrade that node, or use clusterctl call");
+                        Advice.of("upgrade that node, or use ", clusterctl("call")));
             }
         }
     }
@@ -169,7 +180,7 @@ public record ConfigurationPreconditions(
         }
         return e.isTransient()
                 ? new Refused(
-                        Refused.Code.UNREACHABLE, "no answer from " + e.text(), "clusterctl check")
+                        Refused.Code.UNREACHABLE, "no answer from " + e.text(), clusterctl("check"))
                 : new Refused(
                         Refused.Code.INVALID,
                         "refused by " + e.text().replaceFirst(": ERR ", ": "),

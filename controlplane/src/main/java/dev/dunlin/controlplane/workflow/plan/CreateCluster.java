@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
@@ -43,7 +45,7 @@ public final class CreateCluster {
             throw new Refused(
                     Refused.Code.INVALID,
                     String.valueOf(e.getMessage()),
-                    "clusterctl create --help");
+                    clusterctl("create --help"));
         }
     }
 
@@ -116,7 +118,7 @@ public final class CreateCluster {
                                     new Refused(
                                             Refused.Code.UNREACHABLE,
                                             "no member is up to introduce the nodes to",
-                                            "clusterctl check"));
+                                            clusterctl("check")));
             steps.add(new Step.JoinNodes(joining, SlotChanges.member(peer)));
         }
         steps.addAll(losslessShards(nodes, shards, durability));

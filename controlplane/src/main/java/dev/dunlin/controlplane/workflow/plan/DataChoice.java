@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
-import dev.dunlin.base.advice.ShellWords;
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.CopyAge;
 import dev.dunlin.base.cluster.DataLineage;
@@ -26,11 +29,11 @@ final class DataChoice {
     private final Survivors survivors;
     private final Recover.Request request;
     private final HoldPlan hold;
-    private final List<String> warnings;
+    private final List<Advice> warnings;
     private final List<Step> steps = new ArrayList<>();
 
     /// @param warnings gets those of this part
-    DataChoice(Survivors survivors, Recover.Request request, HoldPlan hold, List<String> warnings) {
+    DataChoice(Survivors survivors, Recover.Request request, HoldPlan hold, List<Advice> warnings) {
         this.survivors = survivors;
         this.request = request;
         this.hold = hold;
@@ -92,9 +95,9 @@ final class DataChoice {
                                                     ? " has restarted without keys, and files of the shard are damaged"
                                                     : " has restarted without keys"))
                             + "; start a node that is down if you can, load a backup with --from PLACE, or give their keys up with --accept-data-loss",
-                    "clusterctl recover "
-                            + source.map(copy -> "--from " + ShellWords.quoted(copy.place()))
-                                    .orElse("--accept-data-loss"));
+                    source.map(copy -> clusterctl("recover --from", copy.place()))
+                            .orElse(clusterctl("recover --accept-data-loss"))
+                            .asTyped());
         }
         if (request.missing() == Recover.Missing.EMPTY) {
             warn(found, "all keys are lost" + lastSize(found));
@@ -106,18 +109,20 @@ final class DataChoice {
     void giveUpLoad(SlotSet slots, ClusterNode leader) {
         Long keys = request.heldKeys().get(leader.id());
         warnings.add(
-                "slots "
-                        + slots
-                        + ": the keys that were not loaded yet are lost. These slots go on with "
-                        + (keys == null
-                                ? "an unknown number of keys"
-                                : keys + (keys == 1 ? " key" : " keys"))
-                        + new Inventory(survivors.snapshot())
-                                .newestStored(slots)
-                                .filter(copy -> copy.keys() >= 0)
-                                .map(copy -> ". Compare that with their part of " + copy.text())
-                                .orElse(
-                                        ". It is not known how many are missing; a restore with --slots and --dry-run counts them"));
+                Advice.of(
+                        "slots "
+                                + slots
+                                + ": the keys that were not loaded yet are lost. These slots go on with "
+                                + (keys == null
+                                        ? "an unknown number of keys"
+                                        : keys + (keys == 1 ? " key" : " keys"))
+                                + new Inventory(survivors.snapshot())
+                                        .newestStored(slots)
+                                        .filter(copy -> copy.keys() >= 0)
+                                        .map(copy ->
+                                                ". Compare that with their part of " + copy.text())
+                                        .orElse(
+                                                ". It is not known how many are missing; a restore with --slots and --dry-run counts them")));
     }
 
     private void requireNoNewerBackup(ShardCopies found) throws Refused {
@@ -134,7 +139,7 @@ final class DataChoice {
                             + " is newer than "
                             + Objects.requireNonNull(found.survivor()).text()
                             + "; load it, or recover without it with --accept-data-loss",
-                    "clusterctl recover --from " + ShellWords.quoted(newer.get().place()));
+                    clusterctl("recover --from", newer.get().place()).asTyped());
         }
     }
 
@@ -189,12 +194,16 @@ final class DataChoice {
     }
 
     private void warn(ShardCopies found, String text) {
-        warnings.add("slots " + found.slots() + ": " + text);
+        warn(found, Advice.of(text));
+    }
+
+    private void warn(ShardCopies found, Advice text) {
+        warnings.add(Advice.of("slots " + found.slots() + ": ", text));
     }
 
     /// {@return the step without which a leader with damaged files would exit; or no step}
     static List<Step> setAsideDamaged(
-            Survivors survivors, ClusterNode leader, List<String> warnings) throws Refused {
+            Survivors survivors, ClusterNode leader, List<Advice> warnings) throws Refused {
         Map<String, String> info = survivors.snapshot().infoOf(leader);
         if (!CopyAge.awaitsRepair(info)) {
             return List.of();
@@ -206,18 +215,19 @@ final class DataChoice {
                     "the files of "
                             + leader.name()
                             + " are damaged, and its release would exit if it were promoted",
-                    "stop that node and keep its files, then clusterctl check");
+                    Advice.of("stop that node and keep its files, then ", clusterctl("check")));
         }
         warnings.add(
-                "the files of "
-                        + leader.name()
-                        + " are damaged, and it is not known which writes they have; it sets them aside, and starts without keys");
+                Advice.of(
+                        "the files of "
+                                + leader.name()
+                                + " are damaged, and it is not known which writes they have; it sets them aside, and starts without keys"));
         return List.of(new Step.SetAside(SlotChanges.member(leader), SetAsideCopy.DAMAGED));
     }
 
     /// {@return the steps that keep the data of the shard's other nodes, unless the leader has all of it} They will copy the leader's.
     static List<Step> setAsideOthers(
-            Survivors survivors, ShardDurability shard, ClusterNode leader, List<String> warnings)
+            Survivors survivors, ShardDurability shard, ClusterNode leader, List<Advice> warnings)
             throws Refused {
         DataPosition chosen = survivors.copyOf(shard, leader).position();
         return setAside(
@@ -242,7 +252,7 @@ final class DataChoice {
     }
 
     private static List<Step> setAside(
-            Survivors survivors, List<ClusterNode> nodes, List<String> warnings) throws Refused {
+            Survivors survivors, List<ClusterNode> nodes, List<Advice> warnings) throws Refused {
         List<Step> steps = new ArrayList<>();
         for (ClusterNode node : nodes) {
             Map<String, String> info = survivors.snapshot().infoOf(node);
@@ -253,8 +263,9 @@ final class DataChoice {
                 steps.add(new Step.SetAside(SlotChanges.member(node), SetAsideCopy.RECOVERY));
             } else {
                 warnings.add(
-                        node.name()
-                                + " may have writes that it will discard, and cannot set them aside; to keep them, send it SAVE and copy its dump first");
+                        Advice.of(
+                                node.name()
+                                        + " may have writes that it will discard, and cannot set them aside; to keep them, send it SAVE and copy its dump first"));
             }
         }
         return steps;

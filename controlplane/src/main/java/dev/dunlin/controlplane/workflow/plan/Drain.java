@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.Topology;
@@ -63,7 +67,7 @@ public final class Drain {
                                                         + ": "
                                                         + RollingRestart.problem(
                                                                 snapshot, elsewhere.getFirst()),
-                                                "clusterctl check"));
+                                                clusterctl("check")));
                 leaders.add(replica);
                 failovers.addAll(Failover.steps(SlotChanges.member(replica), primaries.getLast()));
             }
@@ -110,15 +114,15 @@ public final class Drain {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     "every shard has all its nodes on " + target.name() + " or on drained hosts",
-                    "clusterctl add-node --replica HOST:PORT (on another host)");
+                    Advice.of(clusterctl("add-node --replica HOST:PORT"), " (on another host)"));
         }
         return RebalanceSlots.moves(topology, weights, 0, true);
     }
 
     /// {@return what happens to each shard while the target is down}
-    private static List<String> warnings(
+    private static List<Advice> warnings(
             ClusterSnapshot snapshot, Target target, Set<NodeId> unavailable, Set<NodeId> emptied) {
-        var warnings = new ArrayList<String>();
+        var warnings = new ArrayList<Advice>();
         var alone = new ArrayList<String>();
         String meanwhile = "while " + target.name() + " is down, ";
         List<ShardDurability> shards =
@@ -136,13 +140,14 @@ public final class Drain {
                     2 * keepers.stream().filter(unavailable::contains).count() >= keepers.size();
             if (shard.isLossless() && (left.size() < shard.newest().copiesMin() || lacksKeepers)) {
                 warnings.add(
-                        meanwhile
-                                + "the lossless shard of "
-                                + shard.primary().name()
-                                + " refuses writes: it lacks "
-                                + (lacksKeepers
-                                        ? "a majority of its keepers"
-                                        : "the copies that min-copies demands"));
+                        Advice.of(
+                                meanwhile
+                                        + "the lossless shard of "
+                                        + shard.primary().name()
+                                        + " refuses writes: it lacks "
+                                        + (lacksKeepers
+                                                ? "a majority of its keepers"
+                                                : "the copies that min-copies demands")));
             } else if (left.size() == 1 && shard.nodes().size() > 1) {
                 alone.add(left.getFirst().name());
             }
@@ -150,15 +155,22 @@ public final class Drain {
         if (new Voting(snapshot)
                 .stopsWithout(node ->
                         unavailable.contains(node.id()) || snapshot.answerOf(node).isEmpty())) {
-            warnings.add(meanwhile + "the cluster refuses writes: the other nodes are no majority");
+            warnings.add(
+                    Advice.of(
+                            meanwhile
+                                    + "the cluster refuses writes: the other nodes are no majority"));
         }
         if (!alone.isEmpty()) {
-            warnings.add(meanwhile + "no replica can take over from " + String.join(", ", alone));
+            warnings.add(
+                    Advice.of(
+                            meanwhile
+                                    + "no replica can take over from "
+                                    + String.join(", ", alone)));
         }
         if (!emptied.isEmpty()
                 && shards.size() < PlacementPlanner.PRIMARIES_MIN
                 && !new Voting(snapshot).allVote()) {
-            warnings.add(RemoveNode.fewPrimaries(shards.size()));
+            warnings.add(Advice.of(RemoveNode.fewPrimaries(shards.size())));
         }
         return warnings;
     }
@@ -168,7 +180,7 @@ public final class Drain {
             throws Refused {
         Topology topology = snapshot.topology();
         var steps = new ArrayList<Step>(List.of(new Step.Uncordon(cordon.target(), name)));
-        var warnings = new ArrayList<String>();
+        var warnings = new ArrayList<Advice>();
         var replaced = new HashSet<NodeId>();
         for (ClusterNode node :
                 cordon.primaries().stream().flatMap(id -> topology.node(id).stream()).toList()) {
@@ -179,14 +191,18 @@ public final class Drain {
                 throw new Refused(
                         Refused.Code.PRECONDITION,
                         name + " is not back in service: " + problem,
-                        "clusterctl status --watch (run the command again when it is)");
+                        Advice.of(
+                                clusterctl("status --watch"),
+                                " (run the command again when it is)"));
             }
             if (primary.isPresent() && replaced.add(primary.get().id())) {
                 steps.addAll(
                         Failover.steps(
                                 SlotChanges.member(node), SlotChanges.member(primary.get())));
             } else if (node.isPrimary() && node.slots().isEmpty()) {
-                warnings.add(node.name() + " gets slots again with: clusterctl rebalance");
+                warnings.add(
+                        Advice.of(
+                                node.name() + " gets slots again with: ", clusterctl("rebalance")));
             }
         }
         return Plan.of(Plan.Kind.UNCORDON, topology.fingerprint(), steps, List.of(), warnings, 0);

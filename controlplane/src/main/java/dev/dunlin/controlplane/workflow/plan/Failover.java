@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
@@ -28,7 +32,7 @@ public final class Failover {
                                 new Refused(
                                         Refused.Code.PRECONDITION,
                                         replica.name() + " has no known primary",
-                                        "clusterctl check"));
+                                        clusterctl("check")));
         Step.Member replicaMember = SlotChanges.member(replica);
         Step.Member primaryMember = SlotChanges.member(primary);
         boolean primaryAnswers = snapshot.answered(primaryMember.address()).isPresent();
@@ -38,17 +42,20 @@ public final class Failover {
                     "no majority of the voters answers, so "
                             + replica.name()
                             + " cannot be elected",
-                    "start the nodes that are down (if they are gone for good: clusterctl recover)");
+                    Advice.of(
+                            "start the nodes that are down (if they are gone for good: ",
+                            clusterctl("recover"),
+                            ")"));
         }
         if (!force && (!primary.isUsable() || !primaryAnswers)) {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     primary.name()
                             + " is down, so a coordinated failover without data loss is not possible",
-                    "clusterctl failover "
-                            + replica.name()
-                            + " --force --accept-data-loss (or wait: the replicas elect one of"
-                            + " themselves)");
+                    Advice.of(
+                            clusterctl("failover", replica.name(), "--force", "--accept-data-loss")
+                                    .asTyped(),
+                            " (or wait: the replicas elect one of" + " themselves)"));
         }
         ShardDurability shard = ShardDurability.of(snapshot, primary);
         if (shard.missing().contains(replica)) {
@@ -56,7 +63,7 @@ public final class Failover {
                     Refused.Code.PRECONDITION,
                     replica.name()
                             + " is not in the in-sync set of its lossless shard, so it may lack acknowledged writes",
-                    "clusterctl check");
+                    clusterctl("check"));
         }
         var warnings = new ArrayList<String>();
         if (force && !shard.isLossless()) {
@@ -102,7 +109,11 @@ public final class Failover {
                         new Refused(
                                 Refused.Code.PRECONDITION,
                                 primary.name() + " has no replica that is up",
-                                "clusterctl add-node --replica --primary " + primary.name()));
+                                Preconditions.whenDown(
+                                        snapshot,
+                                        primary,
+                                        clusterctl(
+                                                "add-node --replica --primary", primary.name()))));
     }
 
     /// {@return the order in which `replica-priority` wants replicas promoted: the lowest first, and 0 last} It holds only for a

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.Topology;
@@ -89,7 +91,7 @@ public final class FillPlace {
                                 new Refused(
                                         Refused.Code.PRECONDITION,
                                         "no primary is up to introduce the node to",
-                                        "clusterctl check")));
+                                        clusterctl("check"))));
     }
 
     private static Step.Member departed(Topology topology, NodeId id) throws Refused {
@@ -99,6 +101,6 @@ public final class FillPlace {
                                 new Refused(
                                         Refused.Code.STALE_PLAN,
                                         id + " has left the cluster",
-                                        "clusterctl status")));
+                                        clusterctl("status"))));
     }
 }

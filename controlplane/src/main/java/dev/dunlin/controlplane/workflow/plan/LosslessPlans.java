@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
@@ -86,7 +90,7 @@ public final class LosslessPlans {
                                     + " to "
                                     + move.targetName()
                                     + ": only one of the two shards is lossless",
-                            "clusterctl durability lossless (or async)");
+                            Advice.of(clusterctl("durability lossless"), " (or async)"));
                 }
                 int copiesMin = (switches ? source : target.orElse(source)).newest().copiesMin();
                 if (source.isLossless() && move.target().members().size() < copiesMin) {
@@ -112,7 +116,7 @@ public final class LosslessPlans {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     "lossless mode needs " + SwitchDurability.KEEPERS + " nodes as keepers",
-                    "clusterctl add-node");
+                    clusterctl("add-node"));
         }
         ShardDurability shard = ShardDurability.of(snapshot, node);
         if (!shard.isLossless() || !shard.hasSlots()) {
@@ -139,7 +143,7 @@ public final class LosslessPlans {
                     Refused.Code.PRECONDITION,
                     node.name()
                             + " is in the in-sync set of a stopped shard, and may have the only copy of its data",
-                    "clusterctl check");
+                    clusterctl("check"));
         }
     }
 

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
@@ -55,11 +59,12 @@ public final class OneShardPlans {
     }
 
     /// {@return what the plan does to the applications and the failover of a cluster with one or two shards}
-    public static List<String> warnings(Plan plan, ClusterSnapshot snapshot) {
+    public static List<Advice> warnings(Plan plan, ClusterSnapshot snapshot) {
         var voting = new Voting(snapshot);
-        var warnings = new ArrayList<String>();
+        var warnings = new ArrayList<Advice>();
         if (voting.owners().size() == 1 && !plan.moves().isEmpty()) {
-            warnings.addAll(growthWarnings(snapshot, voting.owners().getFirst()));
+            growthWarnings(snapshot, voting.owners().getFirst())
+                    .forEach(text -> warnings.add(Advice.of(text)));
         }
         int leaving = plan.stepsOf(Step.ForgetNode.class).size();
         int joining =
@@ -72,7 +77,9 @@ public final class OneShardPlans {
                 && voting.allVote()
                 && snapshot.topology().nodes().size() + joining - leaving == 2) {
             warnings.add(
-                    "two nodes remain and both vote, so the cluster stops if either fails: add a third, or clusterctl config set cluster-voters=primaries");
+                    Advice.of(
+                            "two nodes remain and both vote, so the cluster stops if either fails: add a third, or ",
+                            clusterctl("config set cluster-voters=primaries")));
         }
         return warnings;
     }

@@ -111,13 +111,16 @@ public record Plan(
     }
 
     /// {@return the plan with its hash}
+    ///
+    /// @param warnings strings, or [Advice]
     public static Plan of(
             Kind kind,
             String fingerprint,
             List<Step> steps,
             List<ShardChange> shards,
-            List<String> warnings,
+            List<?> warnings,
             long keysToMove) {
+        List<Advice> typed = warnings.stream().map(Advice::of).toList();
         String text =
                 kind + "\n" + fingerprint + "\n" + JournalCodec.write(steps.toArray(Step[]::new));
         String hash = Digests.shortHex(text.getBytes(StandardCharsets.UTF_8));
@@ -126,33 +129,30 @@ public record Plan(
                 fingerprint,
                 steps,
                 shards,
-                warnings,
+                typed.stream().map(Advice::text).toList(),
                 keysToMove,
                 hash,
                 0,
                 null,
                 List.of(),
                 null,
-                AdviceCodec.encodeAll(warnings.stream().map(Advice::of).toList()));
+                AdviceCodec.encodeAll(typed));
     }
 
     /// {@return the same plan with other steps, and so with another hash}
     public Plan withSteps(List<Step> changed) {
-        return of(kind, fingerprint, changed, shards, List.of(), keysToMove)
-                .advising(typedWarnings())
+        return of(kind, fingerprint, changed, shards, typedWarnings(), keysToMove)
                 .withLoad(metric, keysToMove, bytesToMove)
                 .withCopies(copies)
                 .madeFor(cluster);
     }
 
-    public Plan withWarnings(List<String> more) {
-        return advising(more.stream().map(Advice::of).toList());
-    }
-
-    /// {@return the plan with further warnings, which may have commands}
-    public Plan advising(List<? extends Advice> more) {
+    /// @param more strings, or [Advice]
+    public Plan withWarnings(List<?> more) {
         return with(
-                Stream.concat(typedWarnings().stream(), more.stream()).toList(), copies, cluster);
+                Stream.concat(typedWarnings().stream(), more.stream().map(Advice::of)).toList(),
+                copies,
+                cluster);
     }
 
     public List<Advice> typedWarnings() {

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.RestartLoss;
@@ -33,6 +37,20 @@ public final class Preconditions {
 
     private Preconditions() {}
 
+    /// {@return what to do about a node that is down} If no replica can take its slots over, only a recovery helps.
+    ///
+    /// @param otherwise the advice if it has no slots, or a replica that answers
+    static Advice whenDown(ClusterSnapshot snapshot, ClusterNode node, Advice otherwise) {
+        boolean alone =
+                snapshot.topology().replicasOf(node.id()).stream()
+                        .noneMatch(replica -> snapshot.answerOf(replica).isPresent());
+        return alone && !node.slots().isEmpty() && snapshot.answerOf(node).isEmpty()
+                ? Advice.of(
+                        "start it again, because no replica can take over; if it is gone for good: ",
+                        clusterctl("recover"))
+                : otherwise;
+    }
+
     /// Refuses a plan that would end the finding `DATA_LOST` by removing its node.
     static void requireRemovable(ClusterSnapshot snapshot, ClusterNode node) throws Refused {
         if (hasRecordOfLoss(snapshot, node)) {
@@ -42,7 +60,7 @@ public final class Preconditions {
                             + " cannot leave yet: "
                             + ONLY_RECORD
                             + ". Restore the keys or accept the loss first",
-                    "clusterctl check");
+                    clusterctl("check"));
         }
     }
 
@@ -153,7 +171,7 @@ public final class Preconditions {
             return null;
         }
         if (hasRecordOfLoss(snapshot, node)) {
-            return ONLY_RECORD + "; see clusterctl check";
+            return ONLY_RECORD;
         }
         return new Voting(snapshot).dependsOn(node)
                 ? "without it, the nodes that answer are no majority"

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.NodeMemory;
@@ -35,7 +39,7 @@ public final class RebalanceLoad {
     private final Metric metric;
     private final double[] loads = new double[Slot.COUNT];
     private final long[] bytes = new long[Slot.COUNT];
-    private final List<String> warnings = new ArrayList<>();
+    private final List<Advice> warnings = new ArrayList<>();
     private double commandsPerSecond;
 
     public RebalanceLoad(ClusterSnapshot snapshot, Metric metric, List<ShardUsage> usage)
@@ -48,7 +52,7 @@ public final class RebalanceLoad {
                 throw new Refused(
                         Refused.Code.PRECONDITION,
                         "the load cannot be measured: " + shard.problem(),
-                        "clusterctl check (or rebalance --by slots)");
+                        Advice.of(clusterctl("check"), " (or rebalance --by slots)"));
             }
             slots.forEach((slot, used) -> {
                 if (shard.primary().slots().contains(slot)) {
@@ -70,9 +74,10 @@ public final class RebalanceLoad {
         var unchanged = new LoadPlanner.Result(List.of(), before, false);
         if (metric != Metric.MEMORY && commandsPerSecond * windowSeconds < COMMANDS_MIN) {
             warnings.add(
-                    "fewer than "
-                            + COMMANDS_MIN
-                            + " commands ran while the load was measured, which is too few to plan by; try a longer --window");
+                    Advice.of(
+                            "fewer than "
+                                    + COMMANDS_MIN
+                                    + " commands ran while the load was measured, which is too few to plan by; try a longer --window"));
             return plan(shards, before, unchanged);
         }
         LoadPlanner.Result result;
@@ -106,9 +111,10 @@ public final class RebalanceLoad {
         ClusterNode primary = snapshot.topology().node(shard.primary()).orElseThrow();
         if (snapshot.isInOneZone(primary)) {
             warnings.add(
-                    "the shard of "
-                            + primary.name()
-                            + " gets no slots, because all its nodes are in one zone");
+                    Advice.of(
+                            "the shard of "
+                                    + primary.name()
+                                    + " gets no slots, because all its nodes are in one zone"));
             return -1;
         }
         return drained.contains(primary.id())
@@ -161,19 +167,20 @@ public final class RebalanceLoad {
                         .orElseThrow();
         double part = loads[heaviest] / result.loadsAfter().get(busiest);
         warnings.add(
-                String.format(
+                Advice.of(
+                        String.format(
                                 Locale.ROOT,
                                 "%s stays %.0f%% above its share: slot %d has %.0f%% of its load, and a slot cannot be split",
                                 snapshot.topology().node(id).orElseThrow().name(),
                                 100 * (ratios[busiest] - 1),
                                 heaviest,
-                                100 * part)
-                        + (metric == Metric.MEMORY
-                                ? "; see clusterctl big-keys"
-                                : "; see clusterctl top"));
+                                100 * part),
+                        "; see ",
+                        clusterctl(metric == Metric.MEMORY ? "big-keys" : "top")));
         if (lackedRoom) {
             warnings.add(
-                    "some shards could not take more slots, because they are nearly full, drained or in one zone");
+                    Advice.of(
+                            "some shards could not take more slots, because they are nearly full, drained or in one zone"));
         }
     }
 

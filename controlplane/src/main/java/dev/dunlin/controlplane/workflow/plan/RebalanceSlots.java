@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
@@ -66,7 +68,7 @@ public final class RebalanceSlots {
                                 new Refused(
                                         Refused.Code.PRECONDITION,
                                         "slot " + slot + " has no owner",
-                                        "clusterctl check"));
+                                        clusterctl("check")));
         if (owner.slots().count() == 1) {
             return plan(topology, List.of());
         }
@@ -96,7 +98,7 @@ public final class RebalanceSlots {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     "no other shard can take the remaining slots of " + owner.name(),
-                    "clusterctl add-node");
+                    clusterctl("add-node"));
         }
         return plan(topology, SlotPlanner.rebalance(shards, 0));
     }
@@ -115,7 +117,7 @@ public final class RebalanceSlots {
         return new Refused(
                 Refused.Code.INVALID,
                 String.valueOf(e.getMessage()),
-                "clusterctl rebalance --help");
+                clusterctl("rebalance --help"));
     }
 
     /// All primaries with slots take part, and those without only if they are up and `skipEmpty` is false.

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.NodeId;
@@ -16,6 +20,7 @@ import dev.dunlin.controlplane.nodeclient.Survivors;
 import dev.dunlin.controlplane.nodeclient.Voting;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
@@ -37,7 +42,7 @@ public final class Recover {
     private final HoldPlan hold;
     private final DataChoice data;
     private final List<Step> steps = new ArrayList<>();
-    private final List<String> warnings = new ArrayList<>();
+    private final List<Advice> warnings = new ArrayList<>();
     private final List<Plan.Copy> copies = new ArrayList<>();
 
     /// What becomes of slots of which no copy is left.
@@ -165,16 +170,20 @@ public final class Recover {
 
     private void warnOfSilentNodes() {
         warnings.add(
-                "stop "
-                        + names(survivors.silent())
-                        + " first, and keep their files: a node that returns and reaches none of the others cannot know of this recovery, and may serve old data");
+                Advice.of(
+                        "stop "
+                                + names(survivors.silent())
+                                + " first, and keep their files: a node that returns and reaches none of the others cannot know of this recovery, and may serve old data"));
         List<ClusterNode> unreachable =
                 survivors.silent().stream().filter(survivors::mayStillRun).toList();
         if (new Voting(snapshot).hasMajorityWithout(node -> !unreachable.contains(node))) {
             warnings.add(
-                    names(unreachable)
-                            + " may only be cut off from here. They are a majority, so they may still serve clients, and all writes that they have acknowledged since are then lost."
-                            + " Run clusterctl check on one of their machines first");
+                    Advice.of(
+                            names(unreachable)
+                                    + " may only be cut off from here. They are a majority, so they may still serve clients, and all writes that they have acknowledged since are then lost."
+                                    + " Run ",
+                            clusterctl("check").forUnknownCluster(),
+                            " on one of their machines first"));
         }
     }
 
@@ -191,8 +200,8 @@ public final class Recover {
                             + hold.waiting()
                             + " wait for a backup; load it, or give it up with --accept-data-loss",
                     new Holds(snapshot).areOfRestore()
-                            ? "clusterctl check"
-                            : "clusterctl recover --from PLACE");
+                            ? clusterctl("check")
+                            : clusterctl("recover --from PLACE"));
         }
         steps.addAll(holdSteps(shards));
     }
@@ -209,7 +218,7 @@ public final class Recover {
                 data.giveUpLoad(waiting, shard.best());
             }
         }
-        warnings.addAll(hold.warnings());
+        hold.warnings().forEach(warning -> warnings.add(Advice.of(warning)));
         return hold.steps(request.missing() == Missing.EMPTY);
     }
 
@@ -263,11 +272,12 @@ public final class Recover {
                 hold.load(target, slots);
             }
             warnings.add(
-                    "slots "
-                            + slots
-                            + ": "
-                            + target.name()
-                            + " keeps the keys that had migrated to it");
+                    Advice.of(
+                            "slots "
+                                    + slots
+                                    + ": "
+                                    + target.name()
+                                    + " keeps the keys that had migrated to it"));
             steps.add(new Step.TakeLostSlots(SlotChanges.member(target), slots));
             taken = taken.union(slots);
         }
@@ -290,7 +300,9 @@ public final class Recover {
                                 new Refused(
                                         Refused.Code.PRECONDITION,
                                         "no shard has a node left, so there is nothing to recover",
-                                        "create a new cluster, then clusterctl restore PLACE"));
+                                        Advice.of(
+                                                "create a new cluster, then ",
+                                                clusterctl("restore PLACE"))));
         copies.addAll(copiesOf(survivors, shard.durability(), null));
         boolean fromBackup = request.missing() == Missing.BACKUP;
 
@@ -304,9 +316,14 @@ public final class Recover {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     "the lossless shard of the slots " + slots + " needs an empty node to start on",
-                    "clusterctl recover "
-                            + (fromBackup ? "--from PLACE" : "--accept-data-loss")
-                            + " --spare HOST:PORT".repeat(withoutCopy(all)));
+                    clusterctl(fromBackup ? "recover --from PLACE" : "recover --accept-data-loss")
+                            .with(
+                                    Collections.nCopies(
+                                                    withoutCopy(all),
+                                                    List.of("--spare", "HOST:PORT"))
+                                            .stream()
+                                            .flatMap(List::stream)
+                                            .toArray()));
         }
         if (spare == null) {
             if (fromBackup) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.base.advice.Advice;
 
 import dev.dunlin.controlplane.nodeclient.NodeException;
@@ -63,6 +65,6 @@ public final class Refused extends Exception {
         return new Refused(
                 Code.DENIED,
                 "a node refuses the control plane: " + e.text(),
-                e.adviceOr("clusterctl check"));
+                e.adviceOr(clusterctl("check")));
     }
 }

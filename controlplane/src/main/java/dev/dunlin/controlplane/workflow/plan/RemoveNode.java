@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.Topology;
@@ -29,7 +33,12 @@ public final class RemoveNode {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     "without " + node.name() + ", the nodes that answer are no majority",
-                    "clusterctl status (start or remove the nodes that are down first)");
+                    Preconditions.whenDown(
+                            snapshot,
+                            node,
+                            Advice.of(
+                                    clusterctl("status"),
+                                    " (start or remove the nodes that are down first)")));
         }
         var steps = new ArrayList<Step>();
         var warnings = new ArrayList<String>();
@@ -42,7 +51,11 @@ public final class RemoveNode {
                                 + " owns "
                                 + node.slots().count()
                                 + " slots and does not answer, so they cannot be moved away",
-                        "clusterctl failover " + node.name() + " --force --accept-data-loss");
+                        Preconditions.whenDown(
+                                snapshot,
+                                node,
+                                clusterctl(
+                                        "failover", node.name(), "--force", "--accept-data-loss")));
             }
             SlotChanges.requireNoOpenSlots(topology);
             moves = drain(topology, node);
@@ -115,8 +128,10 @@ public final class RemoveNode {
                     Refused.Code.PRECONDITION,
                     "no other primary can take the slots of " + node.name(),
                     topology.replicasOf(node.id()).isEmpty()
-                            ? "clusterctl add-node"
-                            : "clusterctl failover " + node.name() + ", then this command again");
+                            ? clusterctl("add-node")
+                            : Advice.of(
+                                    clusterctl("failover", node.name()),
+                                    ", then this command again"));
         }
         return RebalanceSlots.moves(topology, Map.of(node.id(), 0.0), 0, true);
     }
@@ -134,7 +149,7 @@ public final class RemoveNode {
                                 new Refused(
                                         Refused.Code.PRECONDITION,
                                         "no primary is left for replica " + orphan.name(),
-                                        "clusterctl add-node"));
+                                        clusterctl("add-node")));
         return new Step.AttachReplica(member, SlotChanges.member(primary));
     }
 }

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
@@ -23,13 +27,18 @@ public final class ReplaceNode {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     old.name() + " owns slots and does not answer, so its data cannot be copied",
-                    "clusterctl status --watch (run the command again when a replica has taken over)");
+                    Preconditions.whenDown(
+                            snapshot,
+                            old,
+                            Advice.of(
+                                    clusterctl("status --watch"),
+                                    " (run the command again when a replica has taken over)")));
         }
         if (answers && old.isPrimary() && old.slots().isEmpty()) {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     old.name() + " has no slots, so there is nothing to take over",
-                    "clusterctl remove-node " + old.name());
+                    clusterctl("remove-node", old.name()));
         }
         Step.Member leaving = answers ? SlotChanges.member(old) : SlotChanges.departed(old);
         // A failed primary still counts as one after a replica has taken over. Its shard is then

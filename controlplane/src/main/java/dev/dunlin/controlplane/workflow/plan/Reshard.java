@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.OpenSlot;
@@ -36,7 +40,7 @@ public final class Reshard {
                 throw new Refused(
                         Refused.Code.INVALID,
                         target.name() + " is both source and target",
-                        "clusterctl reshard --help");
+                        clusterctl("reshard --help"));
             }
         }
         var from =
@@ -89,13 +93,13 @@ public final class Reshard {
             throw new Refused(
                     Refused.Code.INVALID,
                     "the number of slots must be 1 or more",
-                    "clusterctl reshard --help");
+                    clusterctl("reshard --help"));
         }
         try {
             return SlotPlanner.reshard(from, new ShardSlots(target.id(), target.slots(), 1), count);
         } catch (IllegalArgumentException e) {
             throw new Refused(
-                    Refused.Code.INVALID, String.valueOf(e.getMessage()), "clusterctl status");
+                    Refused.Code.INVALID, String.valueOf(e.getMessage()), clusterctl("status"));
         }
     }
 
@@ -107,7 +111,9 @@ public final class Reshard {
         var missing = slots.minus(topology.assigned());
         if (!missing.isEmpty()) {
             throw new Refused(
-                    Refused.Code.PRECONDITION, "no node owns slots " + missing, "clusterctl check");
+                    Refused.Code.PRECONDITION,
+                    "no node owns slots " + missing,
+                    clusterctl("check"));
         }
         for (ClusterNode node : topology.primaries()) {
             for (OpenSlot open : node.openSlots()) {
@@ -120,7 +126,7 @@ public final class Reshard {
                     throw new Refused(
                             Refused.Code.PRECONDITION,
                             "slot " + open.slot() + " is being migrated to another node: " + open,
-                            "clusterctl check");
+                            clusterctl("check"));
                 }
                 if (slots.contains(open.slot())
                         && !target.slots().contains(open.slot())
@@ -131,7 +137,9 @@ public final class Reshard {
                                     + " may have stale keys of slot "
                                     + open.slot()
                                     + ", which a migration would bring back",
-                            "clusterctl check (it prints the command that deletes them)");
+                            Advice.of(
+                                    clusterctl("check"),
+                                    " (it prints the command that deletes them)"));
                 }
             }
         }

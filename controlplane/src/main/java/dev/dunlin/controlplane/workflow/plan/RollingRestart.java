@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
@@ -85,13 +89,13 @@ public final class RollingRestart {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     "a restart needs a healthy cluster, but " + problem,
-                    "clusterctl check");
+                    clusterctl("check"));
         }
         var steps = new ArrayList<Step>();
         var standIns = new LinkedHashMap<ClusterNode, ClusterNode>();
         var last = new ArrayList<Step>();
         for (ClusterNode node : nodes) {
-            requireWritesWithout(node);
+            requireWritesWithout(node, nodes);
             Optional<ClusterNode> standIn =
                     snapshot.topology().replicasOf(node.id()).stream()
                             .min(
@@ -183,7 +187,8 @@ public final class RollingRestart {
                 : "the shard of " + shard.primary().name() + " " + loss;
     }
 
-    private void requireWritesWithout(ClusterNode node) throws Refused {
+    /// @param nodes all that are to restart
+    private void requireWritesWithout(ClusterNode node, List<ClusterNode> nodes) throws Refused {
         ShardDurability shard = ShardDurability.of(snapshot, node);
         String setting =
                 configuration(shard.primary())
@@ -193,12 +198,18 @@ public final class RollingRestart {
             return;
         }
         if (!options.allowDowntime()) {
+            Object[] named =
+                    nodes.containsAll(snapshot.topology().nodes())
+                            ? new Object[0]
+                            : nodes.stream().map(ClusterNode::name).toArray();
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     text,
-                    "clusterctl add-node --replica --primary "
-                            + shard.primary().name()
-                            + " (or clusterctl restart --allow-downtime)");
+                    Advice.of(
+                            clusterctl("add-node --replica --primary", shard.primary().name()),
+                            " (or ",
+                            clusterctl("restart", named).with("--allow-downtime").asTyped(),
+                            ")"));
         }
         if (!warnings.contains(text)) {
             warnings.add(text);

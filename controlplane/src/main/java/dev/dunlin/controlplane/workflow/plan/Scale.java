@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeId;
@@ -60,9 +64,13 @@ public final class Scale {
                 throw new Refused(
                         Refused.Code.PRECONDITION,
                         node.name() + " is down",
-                        "start it again, or clusterctl replace-node "
-                                + node.name()
-                                + " (or remove-node)");
+                        Preconditions.whenDown(
+                                snapshot,
+                                node,
+                                Advice.of(
+                                        "start it again, or ",
+                                        clusterctl("replace-node", node.name(), "HOST:PORT"),
+                                        " (or remove-node)")));
             }
         }
         Comparator<ClusterNode> leavesLast =
@@ -117,13 +125,17 @@ public final class Scale {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     "lossless mode needs " + SwitchDurability.KEEPERS + " nodes as keepers",
-                    "clusterctl scale --replicas 2");
+                    clusterctl("scale --replicas 2").asTyped());
         }
         if (nodesAfter() == 2 && voting.applies() && voting.allVote()) {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     "two nodes cannot fail over: one node alone is no majority",
-                    "clusterctl scale --replicas 2 (or do without automatic failover: clusterctl config set cluster-voters=primaries)");
+                    Advice.of(
+                            clusterctl("scale --replicas 2").asTyped(),
+                            " (or do without automatic failover: ",
+                            clusterctl("config set cluster-voters=primaries"),
+                            ")"));
         }
     }
 
@@ -172,7 +184,7 @@ public final class Scale {
                             + " shards, each with 0 to "
                             + REPLICAS_MAX
                             + " replicas",
-                    "clusterctl scale --help");
+                    clusterctl("scale --help"));
         }
         for (ShardDurability shard : ShardDurability.all(snapshot)) {
             if (shard.isLossless() && replicas + 1 < shard.newest().copiesMin()) {
@@ -192,7 +204,7 @@ public final class Scale {
             throw new Refused(
                     Refused.Code.INVALID,
                     "this size needs " + nodesNeeded() + " empty nodes, not " + fresh.size(),
-                    "clusterctl scale --help");
+                    clusterctl("scale --help"));
         }
         var steps = new ArrayList<Step>();
         Topology joined = join(fresh, steps);
@@ -212,15 +224,17 @@ public final class Scale {
         if (!leavingReplicas.isEmpty() || !leavingPrimaries.isEmpty()) {
             steps.add(new Step.AwaitAgreement());
         }
-        var warnings = new ArrayList<String>();
+        var warnings = new ArrayList<Advice>();
         if (new Voting(snapshot).allVote()
                 && newVoters().isEmpty()
                 && !fresh.isEmpty()
                 && nodesAfter() > Voting.VOTERS_MAX) {
             warnings.add(
-                    "all "
-                            + nodesAfter()
-                            + " nodes will vote, so every primary pings every node; for less traffic: clusterctl config set cluster-voters=primaries");
+                    Advice.of(
+                            "all "
+                                    + nodesAfter()
+                                    + " nodes will vote, so every primary pings every node; for less traffic: ",
+                            clusterctl("config set cluster-voters=primaries")));
         }
         boolean losesLastReplica =
                 IntStream.range(0, sizes.size())
@@ -230,7 +244,8 @@ public final class Scale {
                                         && !topology.replicasOf(staying.get(i).getFirst().id())
                                                 .isEmpty());
         if (losesLastReplica) {
-            warnings.add("without replicas, no node can take over from a primary that fails");
+            warnings.add(
+                    Advice.of("without replicas, no node can take over from a primary that fails"));
         }
         return Plan.of(
                 Plan.Kind.SCALE,

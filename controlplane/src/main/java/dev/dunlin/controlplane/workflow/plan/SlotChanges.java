@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeId;
@@ -67,7 +71,8 @@ public final class SlotChanges {
                                 + node.openSlots().size()
                                 + " open slots, such as "
                                 + node.openSlots().getFirst(),
-                        "clusterctl check (it prints the command that closes them)");
+                        Advice.of(
+                                clusterctl("check"), " (it prints the command that closes them)"));
             }
         }
     }
@@ -78,11 +83,11 @@ public final class SlotChanges {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     node.name() + " is a replica; slots belong to primaries",
-                    "clusterctl status");
+                    clusterctl("status"));
         }
         if (!node.isUsable()) {
             throw new Refused(
-                    Refused.Code.PRECONDITION, node.name() + " is down", "clusterctl check");
+                    Refused.Code.PRECONDITION, node.name() + " is down", clusterctl("check"));
         }
         return node;
     }
@@ -92,7 +97,7 @@ public final class SlotChanges {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     "no node knows the address of " + node.id(),
-                    "clusterctl check");
+                    clusterctl("check"));
         }
         return new Step.Member(node.id(), node.address(), node.busPort());
     }

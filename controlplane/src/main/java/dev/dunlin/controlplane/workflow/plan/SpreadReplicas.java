@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Topology;
@@ -23,7 +25,7 @@ public final class SpreadReplicas {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     "replicas move only in a healthy cluster, but " + problem,
-                    "clusterctl check");
+                    clusterctl("check"));
         }
         List<List<HostPort>> shards =
                 topology.primaries().stream()

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
@@ -153,7 +157,7 @@ public final class SwitchDurability {
                     if (!hasAof && !shard.isLossless()) {
                         throw impossible(
                                 node.name() + " has appendonly no",
-                                "clusterctl durability lossless --strength disk");
+                                clusterctl("durability lossless --strength disk"));
                     }
                 } else if (!hasAof
                         || !status.hasRecord()
@@ -180,7 +184,7 @@ public final class SwitchDurability {
             }
             if (snapshot.topology().nodes().size() < KEEPERS) {
                 throw impossible(
-                        "it needs " + KEEPERS + " nodes as keepers", "clusterctl add-node");
+                        "it needs " + KEEPERS + " nodes as keepers", clusterctl("add-node"));
             }
             SlotChanges.requireNoOpenSlots(snapshot.topology());
         }
@@ -209,16 +213,16 @@ public final class SwitchDurability {
                         + ", and it would have "
                         + nodes
                         + (nodes == 1 ? " node" : " nodes"),
-                "clusterctl add-node --replica --primary "
-                        + primary
-                        + " (once that primary is in the cluster), or lower --min-copies");
+                Advice.of(
+                        clusterctl("add-node --replica --primary", primary),
+                        " (once that primary is in the cluster), or lower --min-copies"));
     }
 
     private static void requireAnswer(ClusterSnapshot snapshot, ClusterNode node) throws Refused {
         if (snapshot.answerOf(node).isEmpty()) {
             throw impossible(
                     node.name() + " does not answer",
-                    "start it, or clusterctl remove-node " + node.name());
+                    Advice.of("start it, or ", clusterctl("remove-node", node.name())));
         }
     }
 
@@ -229,11 +233,15 @@ public final class SwitchDurability {
                     "the shard of "
                             + shard.primary().name()
                             + " is stopped, so its durability cannot be changed",
-                    "clusterctl check");
+                    clusterctl("check"));
         }
     }
 
     static Refused impossible(String cause, String next) {
+        return impossible(cause, Advice.of(next));
+    }
+
+    static Refused impossible(String cause, Advice next) {
         return new Refused(
                 Refused.Code.PRECONDITION, "lossless mode is not possible: " + cause, next);
     }

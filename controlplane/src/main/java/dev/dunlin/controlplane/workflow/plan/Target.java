@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Topology;
@@ -39,7 +41,7 @@ public record Target(String key, String name, List<ClusterNode> nodes) {
                                     .sorted()
                                     .limit(20)
                                     .collect(Collectors.joining(", ")),
-                    "clusterctl status");
+                    clusterctl("status"));
         }
         ClusterNode node = node(snapshot.topology(), text);
         return new Target(node.id().value(), node.name(), List.of(node));
@@ -69,7 +71,7 @@ public record Target(String key, String name, List<ClusterNode> nodes) {
                                         + "; give HOST:PORT, an id, or the first"
                                         + " characters of one"
                                         + withSamePort(topology, name),
-                                "clusterctl status"));
+                                clusterctl("status")));
     }
 
     /// {@return a suggestion if `name` ends with the port of exactly one node}

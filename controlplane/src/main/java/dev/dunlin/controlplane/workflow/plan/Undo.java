@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
@@ -19,7 +21,7 @@ public final class Undo {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     "workflow " + workflowId + " moves no slots, and only that can be undone",
-                    "clusterctl workflow list");
+                    clusterctl("workflow list"));
         }
         SlotChanges.requireNoOpenSlots(topology);
         var moves = new ArrayList<PlannedMigration>();
@@ -39,7 +41,7 @@ public final class Undo {
                                     "the shard of "
                                             + move.sourceName()
                                             + " has no primary that is up, so slots cannot go back to it",
-                                    "clusterctl status"));
+                                    clusterctl("status")));
             moves.add(new PlannedMigration(target.orElseThrow().id(), origin.id(), moved));
         }
         var steps = new ArrayList<>(SlotChanges.steps(topology, moves));

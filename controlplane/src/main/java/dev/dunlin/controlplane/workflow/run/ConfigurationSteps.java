@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.run;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
@@ -85,9 +89,9 @@ final class ConfigurationSteps {
                         "cannot copy the " + item + " to " + reason,
                         "the node has not joined",
                         e.adviceOr(
-                                "clusterctl add-node --no-copy "
-                                        + node
-                                        + " (then configure the node yourself)"));
+                                Advice.of(
+                                        clusterctl("add-node --no-copy", node),
+                                        " (then configure the node yourself)")));
             }
             LOG.warn("setting not copied to a new node name={} reason=\"{}\"", item.name(), reason);
         }
@@ -208,7 +212,7 @@ final class ConfigurationSteps {
                         : "the old content was restored as version "
                                 + reverted.version()
                                 + (left.isEmpty() ? "" : ", except on " + left.getFirst().text()),
-                left.isEmpty() ? "clusterctl config get" : "clusterctl check");
+                left.isEmpty() ? clusterctl("config get") : clusterctl("check"));
     }
 
     private static ConfigurationPreconditions preconditions(StepContext context)
@@ -244,7 +248,7 @@ final class ConfigurationSteps {
                             + newest.version()
                             + ")",
                     "the cluster keeps version " + newest.version(),
-                    "clusterctl config get --all (then run the command again)");
+                    Advice.of(clusterctl("config get --all"), " (then run the command again)"));
         }
         try {
             preconditions.requireAllCanStore();
@@ -254,8 +258,7 @@ final class ConfigurationSteps {
             if (e.code() == Refused.Code.UNREACHABLE) {
                 return e.text();
             }
-            throw new Failure.StepFailed(
-                    "REFUSED", e.text(), "nothing was changed", e.nextCommand());
+            throw new Failure.StepFailed("REFUSED", e.text(), "nothing was changed", e.advice());
         }
     }
 

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.run;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.workflow.context.StepContext;
 import dev.dunlin.controlplane.workflow.journal.Failure;
@@ -119,6 +123,7 @@ final class MaintenanceSteps {
                 "NOT_WRITTEN",
                 step.text() + ": " + cause,
                 "this step changed nothing",
-                "df -h (is the disk full?), then clusterctl workflow retry WORKFLOW");
+                Advice.of(
+                        "df -h (is the disk full?), then ", clusterctl("workflow retry WORKFLOW")));
     }
 }

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.run;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
@@ -53,7 +59,7 @@ final class NodeRestart {
             return null;
         }
         context.meter().toRestart(address);
-        return "clusterctl restart is to restart " + address;
+        return commandName("restart") + " is to restart " + address;
     }
 
     private @Nullable String inSync() throws NodeException, Failure.StepFailed {
@@ -70,7 +76,7 @@ final class NodeRestart {
     private @Nullable String unchanged() throws NodeException, Failure.StepFailed {
         if (step.appendOnly()
                 && Info.number(context.client().info(address), "aof_enabled", 0) == 0) {
-            throw changed("its append-only file", "clusterctl config set appendonly=yes");
+            throw changed("its append-only file", clusterctl("config set appendonly=yes"));
         }
         if (!step.users().isEmpty()) {
             NodeConfiguration now = context.client().configuration(address);
@@ -88,18 +94,21 @@ final class NodeRestart {
             if (!lost.isEmpty() && now.shows(ConfigItem.Kind.USER)) {
                 throw changed(
                         "the " + ConfigItem.text(lost),
-                        "clusterctl user set " + lost.getFirst().name());
+                        clusterctl("user set", lost.getFirst().name()));
             }
         }
         return null;
     }
 
-    private Failure.StepFailed changed(String lost, String fix) {
+    private Failure.StepFailed changed(String lost, Advice fix) {
         return new Failure.StepFailed(
                 "CONFIGURATION_LOST",
                 address + " has come back without " + lost,
                 STOPPED,
-                fix
-                        + ", then clusterctl restart again (or with --accept-changes, if this is intended)");
+                Advice.of(
+                        fix,
+                        ", then ",
+                        clusterctl("restart").asTyped(),
+                        " again (or with --accept-changes, if this is intended)"));
     }
 }

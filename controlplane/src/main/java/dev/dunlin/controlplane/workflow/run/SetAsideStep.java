@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.run;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.workflow.context.StepContext;
@@ -52,7 +54,7 @@ final class SetAsideStep {
                     "NOT_SET_ASIDE",
                     address + " cannot set its data aside: " + info.get(SetAsideCopy.LAST_ERROR),
                     "its data was not replaced",
-                    "clusterctl set-aside list");
+                    clusterctl("set-aside list"));
         }
         return address + " is writing the copy";
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.run;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.LinkRefusal;
@@ -140,7 +142,7 @@ final class StepRunner {
 
     /// Fails if a secret or a certificate keeps a node from joining, because waiting would not help.
     ///
-    /// @return an addition to the reason for waiting, if its links are closed; a proxy does that for a node that restarts
+    /// @return the likely cause of the wait. A proxy closes the links of a node that restarts
     private static String refusedLinks(StepContext context, Step.Member node)
             throws NodeException, Failure.StepFailed {
         String closed = "";
@@ -159,10 +161,12 @@ final class StepRunner {
                         "BUS_LINK_REFUSED",
                         node.address() + " cannot join, because " + text,
                         "the steps before it are done; correct the nodes, and then continue",
-                        "clusterctl workflow retry WORKFLOW");
+                        clusterctl("workflow retry WORKFLOW"));
             }
         }
-        return closed;
+        return closed.isEmpty()
+                ? "; if it was removed from this cluster, the members refuse it for cluster-blacklist-ttl, 60 s by default"
+                : closed;
     }
 
     /// {@return whether `node` and `peer` know each other; introduces them when not}
@@ -305,7 +309,7 @@ final class StepRunner {
                                     "SLOT_IN_USE",
                                     "slot " + open.slot() + " is being moved, or has another owner",
                                     "its keys were not touched",
-                                    "clusterctl check");
+                                    clusterctl("check"));
                         }
                         if (!dropKeys(context, step.holder().address(), open.slot())) {
                             return "slot " + open.slot() + " still has keys";
@@ -406,7 +410,7 @@ final class StepRunner {
                     "NODE_OWNS_SLOTS",
                     step.node().address() + " owns slots again: " + node.get().slots(),
                     "the node is still a member and serves these slots",
-                    "clusterctl remove-node " + step.node().address());
+                    clusterctl("remove-node", step.node().address()));
         }
         var replicas = snapshot.topology().replicasOf(step.node().id());
         if (!replicas.isEmpty()) {
@@ -414,7 +418,7 @@ final class StepRunner {
                     "NODE_HAS_REPLICAS",
                     replicas.getFirst().name() + " replicates " + step.node().address(),
                     "the node is still a member and owns no slots",
-                    "clusterctl remove-node " + step.node().address());
+                    clusterctl("remove-node", step.node().address()));
         }
     }
 
@@ -456,7 +460,7 @@ final class StepRunner {
                                         + " no longer replicates "
                                         + step.primary().address(),
                                 "no failover was started",
-                                "clusterctl status");
+                                clusterctl("status"));
                     }
                     long nowNs = context.pacer().nowNs();
                     // A node gives up a failover after five seconds; then the command has to be
@@ -499,7 +503,7 @@ final class StepRunner {
                             + ", found "
                             + self.map(other -> other.id().value()).orElse("none"),
                     "this step changed nothing",
-                    "clusterctl check");
+                    clusterctl("check"));
         }
         return self.get();
     }

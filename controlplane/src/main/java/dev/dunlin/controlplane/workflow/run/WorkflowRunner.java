@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.run;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.workflow.context.Pacer;
 import dev.dunlin.controlplane.workflow.context.ProgressMeter;
@@ -155,12 +159,12 @@ public final class WorkflowRunner implements AutoCloseable {
     public synchronized void leaveInterrupted() {
         for (String id : interrupted) {
             meterOf(Objects.requireNonNull(workflows.get(id)))
-                    .stalled("it was interrupted; " + howToContinue(id));
+                    .stalled("it was interrupted; " + howToContinue(id).text());
         }
     }
 
-    private static String howToContinue(String id) {
-        return "clusterctl workflow resume " + id + " (or cancel)";
+    private static Advice howToContinue(String id) {
+        return Advice.of(clusterctl("workflow resume", id), " (or cancel)");
     }
 
     /// {@return the workflow that runs this plan, already under way}
@@ -205,7 +209,7 @@ public final class WorkflowRunner implements AutoCloseable {
             throw new Refused(
                     Refused.Code.INVALID,
                     "the limit must be 0 (none) or a number of slots per second",
-                    "clusterctl workflow --help");
+                    clusterctl("workflow --help"));
         }
     }
 
@@ -233,12 +237,12 @@ public final class WorkflowRunner implements AutoCloseable {
                             + " is "
                             + status.state()
                             + "; only a running workflow can be paused or resumed",
-                    "clusterctl workflow "
-                            + (status.state() == Workflow.State.FAILED
+                    clusterctl(
+                            status.state() == Workflow.State.FAILED
                                             || status.state() == Workflow.State.CANCELLED
-                                    ? "retry "
-                                    : "show ")
-                            + id);
+                                    ? "workflow retry"
+                                    : "workflow show",
+                            id));
         }
         if (status.paused() != paused) {
             store.append(id, new WorkflowStore.Entry.Paused(paused, pacer.nowMs()));
@@ -290,7 +294,7 @@ public final class WorkflowRunner implements AutoCloseable {
                             + " is "
                             + state
                             + "; only a failed or cancelled workflow can be retried",
-                    "clusterctl workflow show " + id);
+                    clusterctl("workflow show", id));
         }
         requireRoomFor(workflow.status().plan().kind());
         change(workflow, Workflow.State.RUNNING, null);
@@ -304,7 +308,7 @@ public final class WorkflowRunner implements AutoCloseable {
             throw new Refused(
                     Refused.Code.NOT_FOUND,
                     "there is no workflow " + id,
-                    "clusterctl workflow list");
+                    clusterctl("workflow list"));
         }
         return workflow;
     }
@@ -329,7 +333,7 @@ public final class WorkflowRunner implements AutoCloseable {
     private void requireNone(List<Workflow.Status> running) throws Refused {
         if (closed) {
             throw new Refused(
-                    Refused.Code.BUSY, "the control plane is stopping", "clusterctl status");
+                    Refused.Code.BUSY, "the control plane is stopping", clusterctl("status"));
         }
         if (!running.isEmpty()) {
             String id = running.getFirst().id();
@@ -345,7 +349,7 @@ public final class WorkflowRunner implements AutoCloseable {
                                     ? ") is paused"
                                     : stopped ? ") was interrupted" : ") is running")
                             + "; only one change runs at a time",
-                    paused || stopped ? howToContinue(id) : "clusterctl workflow watch " + id);
+                    paused || stopped ? howToContinue(id) : clusterctl("workflow watch", id));
         }
     }
 
@@ -465,7 +469,7 @@ public final class WorkflowRunner implements AutoCloseable {
                             "INTERNAL",
                             e.toString(),
                             "unknown; the steps done so far are in the journal",
-                            "clusterctl check"));
+                            clusterctl("check")));
         }
     }
 
@@ -483,7 +487,9 @@ public final class WorkflowRunner implements AutoCloseable {
                                 "OTHER_CLUSTER",
                                 mismatch.get(),
                                 "this cluster was not changed",
-                                "clusterctl check, on the cluster that the plan was made for");
+                                Advice.of(
+                                        clusterctl("check").forUnknownCluster(),
+                                        ", on the cluster that the plan was made for"));
                     }
                     return null;
                 });
