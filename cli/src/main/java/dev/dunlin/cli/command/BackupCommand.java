@@ -151,8 +151,9 @@ final class BackupCommand implements Callable<Integer> {
         Store store = store(run);
         requireNoArchive(store);
         Servers servers = cluster.servers(session, run);
-        ListedBackup planned = Backup.planned(servers, partial, run.progress());
         NodeIncidents incidents = NodeIncidents.read(servers);
+        ListedBackup planned =
+                Backup.planned(servers, partial, incidents.report().clockAheadMs(), run.progress());
         RetentionPlan plan =
                 new Pruner(store, run.progress())
                         .preview(keep.retention().orElseThrow(), planned, incidents.report());

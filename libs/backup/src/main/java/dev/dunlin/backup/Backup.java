@@ -102,7 +102,8 @@ public final class Backup {
     }
 
     /// {@return what [#take] would add now} It only reads the nodes' counts.
-    public static ListedBackup planned(Servers servers, boolean partial, Progress progress)
+    public static ListedBackup planned(
+            Servers servers, boolean partial, long clockAheadMs, Progress progress)
             throws IOException {
         return servers.withRetries(
                 progress,
@@ -121,6 +122,7 @@ public final class Backup {
                     return new ListedBackup(
                             Catalog.folderAt(now, !whole).replace("/", ""),
                             now.toEpochMilli(),
+                            clockAheadMs,
                             whole ? ListedBackup.State.WHOLE : ListedBackup.State.PARTIAL,
                             ClusterTag.of(servers, shards.stream().map(Shard::address).toList())
                                     .id(),
@@ -205,7 +207,8 @@ public final class Backup {
                                 source.cluster().name(),
                                 clusterSnapshot.keys(),
                                 List.copyOf(files.values()),
-                                source.archiveSegment())
+                                source.archiveSegment(),
+                                clusterSnapshot.clockAheadMs())
                         .toBytes());
         if (source.configuration().isPresent()) {
             put(

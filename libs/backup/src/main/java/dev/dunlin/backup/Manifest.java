@@ -18,13 +18,15 @@ import java.util.Map;
 /// @param keys how many the cluster had just before the snapshots
 /// @param clusterId empty if the source had no identity, as is `clusterName`; earlier releases wrote neither
 /// @param archiveSegment the segment at which an archiver began it as a base; else [#NO_ARCHIVE], which is not written
+/// @param clockAheadMs how far the nodes' clocks were ahead of the one that named the backup; 0 in earlier releases
 record Manifest(
         int format,
         String clusterId,
         String clusterName,
         long keys,
         List<ShardFile> shards,
-        long archiveSegment) {
+        long archiveSegment,
+        long clockAheadMs) {
     static final long NO_ARCHIVE = -1;
     static final int FORMAT = 1;
     private static final ObjectMapper JSON =
@@ -51,6 +53,7 @@ record Manifest(
             fields.put(added, fields.path(added).asText(""));
         }
         fields.put("archiveSegment", fields.path("archiveSegment").asLong(NO_ARCHIVE));
+        fields.put("clockAheadMs", fields.path("clockAheadMs").asLong(0));
         for (JsonNode shard : fields.path("shards")) {
             if (shard instanceof ObjectNode file && !file.has("databases")) {
                 file.putObject("databases");
@@ -81,7 +84,8 @@ record Manifest(
                         .put("format", format)
                         .put("clusterId", clusterId)
                         .put("clusterName", clusterName)
-                        .put("keys", keys);
+                        .put("keys", keys)
+                        .put("clockAheadMs", clockAheadMs);
         var files = fields.putArray("shards");
         for (ShardFile shard : shards) {
             ObjectNode databases =

@@ -77,16 +77,15 @@ public final class NodeIncidents {
     }
 
     private void add(HostPort node, ServerInfo info) {
-        // Redis 5 does not show its time.
-        long nodeMs = info.number("server_time_usec") / 1000;
-        long aheadMs = nodeMs == 0 ? 0 : nodeMs - System.currentTimeMillis();
+        long nowMs = System.currentTimeMillis();
+        long aheadMs = info.clockAheadOfMs(nowMs);
         clocksAheadMs.add(aheadMs);
         for (RestartLoss loss : RestartLoss.of(info.fields())) {
             incidents.add(
                     new Incident(
                             Incident.Kind.LOSS,
                             "loss " + loss.restartMs(),
-                            loss.restartMs() - aheadMs,
+                            past(loss.restartMs() - aheadMs, nowMs),
                             "a loss of data on " + node + " at " + time(loss.restartMs())));
             if (!loss.isRoutine()) {
                 warnings.add(
@@ -105,7 +104,7 @@ public final class NodeIncidents {
                                 new Incident(
                                         Incident.Kind.FLUSH,
                                         "flush " + unixMs,
-                                        unixMs - aheadMs,
+                                        past(unixMs - aheadMs, nowMs),
                                         flush.group(2).toUpperCase(Locale.ROOT)
                                                 + " on "
                                                 + node
@@ -113,6 +112,11 @@ public final class NodeIncidents {
                                                 + time(unixMs)));
                     }
                 });
+    }
+
+    /// A time in the future shows that the node's clock was set back since, so it says nothing.
+    private static long past(long timeMs, long nowMs) {
+        return timeMs <= nowMs ? timeMs : 0;
     }
 
     /// The time of a node's last answer tells one of its outages from the next.

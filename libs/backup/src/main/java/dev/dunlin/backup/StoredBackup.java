@@ -179,6 +179,7 @@ public final class StoredBackup {
         return new ListedBackup(
                 name(),
                 time().orElseThrow().toEpochMilli(),
+                manifest.map(Manifest::clockAheadMs).orElse(0L),
                 kind,
                 manifest.map(Manifest::cluster).orElse(ClusterTag.NONE).id(),
                 kind == ListedBackup.State.WHOLE

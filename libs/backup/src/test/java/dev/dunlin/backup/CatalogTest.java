@@ -71,7 +71,8 @@ class CatalogTest {
                                 cluster.name(),
                                 1,
                                 List.of(shard),
-                                Manifest.NO_ARCHIVE)
+                                Manifest.NO_ARCHIVE,
+                                0)
                         .toBytes();
         Files.write(folder.resolve(StoredBackup.MANIFEST), manifest);
         Files.createFile(folder.resolve(shard.file()));
@@ -101,7 +102,7 @@ class CatalogTest {
         String edited = earlier + ",\"clusterId\":\"" + SHOP.id() + "\",\"clusterName\":\"a\\nb\"";
 
         assertThat(Manifest.parse((earlier + "}").getBytes(UTF_8)))
-                .isEqualTo(new Manifest(1, "", "", 7, List.of(), Manifest.NO_ARCHIVE));
+                .isEqualTo(new Manifest(1, "", "", 7, List.of(), Manifest.NO_ARCHIVE, 0));
         assertThat(Manifest.parse((edited + "}").getBytes(UTF_8)).cluster().label())
                 .isEqualTo("aaaaaaaa");
     }

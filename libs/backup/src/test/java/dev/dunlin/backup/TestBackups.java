@@ -22,7 +22,8 @@ public final class TestBackups {
         String folder = Catalog.folderAt(Instant.ofEpochMilli(timeMs), false);
         var shard = new Manifest.ShardFile("shard-0.rdb", "0-16383", "a:1", 0, Map.of());
         byte[] manifest =
-                new Manifest(Manifest.FORMAT, "", "", 1, List.of(shard), archiveSegment).toBytes();
+                new Manifest(Manifest.FORMAT, "", "", 1, List.of(shard), archiveSegment, 0)
+                        .toBytes();
         byte[] data = folder.getBytes(UTF_8);
         store.put(folder + StoredBackup.MANIFEST, manifest);
         store.put(folder + shard.file(), data);

@@ -34,12 +34,16 @@ final class HoldRules {
     private final List<Hold> holds = new ArrayList<>();
     private final List<Hold> refused = new ArrayList<>();
 
-    /// @param all the backups of the location with `made`, the oldest first
+    /// @param all the backups of the location, with `made`
     HoldRules(List<ListedBackup> all, ListedBackup made, ClusterReport report, long holdMs) {
         this.made = made;
         this.report = report;
         this.holdMs = holdMs;
-        own = all.stream().filter(backup -> backup.mayBeOf(made.clusterId())).toList();
+        own =
+                all.stream()
+                        .filter(backup -> backup.mayBeOf(made.clusterId()))
+                        .sorted(Comparator.comparingLong(ListedBackup::nodeTimeMs))
+                        .toList();
         Optional<ListedBackup> carrier = HoldLedger.carrier(own, made.clusterId());
         previous = carrier.flatMap(ListedBackup::ledger).orElse(HoldLedger.NONE);
         seen = new HashSet<>(previous.seen());
@@ -67,7 +71,6 @@ final class HoldRules {
         Stream<String> backups =
                 own.stream()
                         .filter(backup -> isWhole(backup) && backup.ledger().isEmpty())
-                        .filter(backup -> wasCompared(backup) || !isFuture(backup))
                         .map(ListedBackup::name);
         // A node that is down will report its old incidents again.
         Stream<String> carried =
@@ -114,7 +117,8 @@ final class HoldRules {
         return named(hold.backup())
                 .flatMap(held ->
                         own.reversed().stream()
-                                .filter(each -> each.counts() && each.timeMs() <= held.timeMs())
+                                .filter(each ->
+                                        each.counts() && each.nodeTimeMs() <= held.nodeTimeMs())
                                 .findFirst());
     }
 
@@ -161,9 +165,9 @@ final class HoldRules {
                 .forEach(backup -> hold(backup, incident.kind(), incident.text()));
     }
 
-    private static Optional<ListedBackup> lastBefore(
-            Incident incident, Stream<ListedBackup> inOrder) {
-        return inOrder.filter(backup -> backup.timeMs() <= incident.timeMs())
+    private Optional<ListedBackup> lastBefore(Incident incident, Stream<ListedBackup> inOrder) {
+        return inOrder.filter(
+                        backup -> backup.nodeTimeMs() <= incident.timeMs() + report.clockAheadMs())
                 .reduce((_, later) -> later);
     }
 
@@ -178,15 +182,19 @@ final class HoldRules {
     private void add(Hold hold) {
         for (int i = 0; i < holds.size(); i++) {
             Hold other = holds.get(i);
-            if (other.backup().equals(hold.backup()) && other.isForOutage() == hold.isForOutage()) {
+            if (isSame(other, hold)) {
                 long sinceMs = Math.max(other.sinceMs(), hold.sinceMs());
                 holds.set(i, new Hold(other.backup(), other.kind(), other.text(), sinceMs));
                 return;
             }
         }
-        refused.removeIf(other -> other.backup().equals(hold.backup()));
+        refused.removeIf(other -> isSame(other, hold));
         long ofItsKind = holds.stream().filter(other -> other.kind() == hold.kind()).count();
         (ofItsKind < hold.kind().holdsMax() ? holds : refused).add(hold);
+    }
+
+    private static boolean isSame(Hold one, Hold other) {
+        return one.backup().equals(other.backup()) && one.isForOutage() == other.isForOutage();
     }
 
     /// A hold begins by the later of the two clocks and ends by the earlier, so one wrong clock cannot shorten it.
@@ -203,7 +211,7 @@ final class HoldRules {
     }
 
     private boolean isFuture(ListedBackup backup) {
-        return backup.timeMs() > made.timeMs();
+        return backup.nodeTimeMs() > made.nodeTimeMs();
     }
 
     private static boolean isWhole(ListedBackup backup) {

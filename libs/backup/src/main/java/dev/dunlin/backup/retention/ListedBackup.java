@@ -6,11 +6,13 @@ import java.util.Optional;
 /// What retention knows of one backup.
 ///
 /// @param timeMs the Unix time in its name
+/// @param clockAheadMs how far the nodes' clocks were ahead of that time; releases up to 1.2.0 did not record it
 /// @param clusterId empty if it does not say; it then counts as a backup of any cluster
 /// @param ledger what the run that made it has recorded, if that run applied retention
 public record ListedBackup(
         String name,
         long timeMs,
+        long clockAheadMs,
         State state,
         String clusterId,
         Census census,
@@ -27,8 +29,25 @@ public record ListedBackup(
         INCOMPLETE
     }
 
+    /// For a backup whose machine has the nodes' time.
+    public ListedBackup(
+            String name,
+            long timeMs,
+            State state,
+            String clusterId,
+            Census census,
+            Optional<HoldLedger> ledger) {
+        this(name, timeMs, 0, state, clusterId, census, ledger);
+    }
+
     public ListedBackup withLedger(HoldLedger recorded) {
-        return new ListedBackup(name, timeMs, state, clusterId, census, Optional.of(recorded));
+        return new ListedBackup(
+                name, timeMs, clockAheadMs, state, clusterId, census, Optional.of(recorded));
+    }
+
+    /// {@return its Unix time by the nodes' clocks, which also date the incidents}
+    long nodeTimeMs() {
+        return timeMs + clockAheadMs;
     }
 
     /// {@return whether it can take the place of an older backup}

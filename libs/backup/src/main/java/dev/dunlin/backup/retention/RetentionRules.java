@@ -39,6 +39,8 @@ public final class RetentionRules {
         HoldLedger ledger = holds.nextLedger();
         var rules = new RetentionRules(retention, made);
         ledger.holds().forEach(hold -> rules.keep(hold.backup(), Reason.HELD));
+        // After a partial backup, the last whole one may not be the newest by its name.
+        rules.keep(ledger.baseline(), Reason.NEWEST);
         rules.keepByLimits(all.reversed());
         return new RetentionPlan(
                 all.stream().map(rules::verdict).toList(),

@@ -41,6 +41,12 @@ public record ServerInfo(Map<String, String> fields) {
         return databases().values().stream().mapToLong(Long::longValue).sum();
     }
 
+    /// {@return how far the server's clock was ahead of this Unix time} It is 0 for Redis 5, which does not show its time.
+    public long clockAheadOfMs(long unixMs) {
+        long serverMs = number("server_time_usec") / 1000;
+        return serverMs == 0 ? 0 : serverMs - unixMs;
+    }
+
     /// {@return how many bytes the server has written to its replication stream}
     public long offset() {
         return number("master_repl_offset");

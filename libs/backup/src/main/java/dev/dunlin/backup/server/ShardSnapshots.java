@@ -86,6 +86,16 @@ public final class ShardSnapshots implements Closeable {
         return snapshots.stream().mapToLong(Snapshot::keys).sum();
     }
 
+    /// {@return how far the servers' clocks are ahead of this machine's, as the median}
+    public long clockAheadMs() {
+        return snapshots.stream()
+                .mapToLong(Snapshot::clockAheadMs)
+                .sorted()
+                .skip(snapshots.size() / 2)
+                .findFirst()
+                .orElse(0);
+    }
+
     @Override
     public void close() throws IOException {
         links.close();

@@ -42,6 +42,7 @@ public final class Snapshot {
     private final Shard shard;
     private final Link link;
     private final Map<Integer, Long> databases;
+    private final long clockAheadMs;
     private final LogPosition position;
     private boolean ofRedis;
 
@@ -53,6 +54,7 @@ public final class Snapshot {
         this.shard = shard;
         this.link = link;
         ServerInfo before = link.info();
+        clockAheadMs = before.clockAheadOfMs(System.currentTimeMillis());
         SlotSet held = SlotHold.of(before.fields()).slots().intersect(shard.slots());
         if (!held.isEmpty()) {
             throw Servers.unsettled(
@@ -116,6 +118,10 @@ public final class Snapshot {
     /// {@return how many keys each database had just before the snapshot}
     public Map<Integer, Long> databases() {
         return databases;
+    }
+
+    long clockAheadMs() {
+        return clockAheadMs;
     }
 
     /// {@return where in the replication stream the snapshot was taken}
