@@ -106,9 +106,9 @@ metrics:
 logFormat: text
 
 memory:
-  # -- Percentage of the memory limit that `maxmemory` gets, up to 31 GiB; the rest is for the JVM, buffers and fragmentation.
+  # -- Percentage of the memory limit that `maxmemory` gets, up to 31 GiB; the rest is for the JVM, buffers and fragmentation. Below 1 GiB less fits: 42 with 512Mi, and 25 with 256Mi.
   maxmemoryPercent: 60
-  # -- Java heap of a node in MiB. It holds scripts and the state of clients, not data; 0 means an eighth of the memory limit if that is left, from 256 to 8192.
+  # -- Java heap of a node in MiB. It holds scripts and the state of clients, not data; 0 means an eighth of the memory limit if that is left, from 256 to 8192, and a quarter of a limit below 1 GiB.
   heapMiB: 0
   # -- A fixed limit in MiB for the buffers of connections and replicas; they can reach twice this. With 0, buffers use the memory that is free in the pod.
   directMiB: 0

@@ -108,20 +108,51 @@ argocd.argoproj.io/sync-options: Prune=false
 {{- mul (int64 $number) (int64 (get $units (trimPrefix $number .))) -}}
 {{- end -}}
 
-{{/* What the limit leaves beside maxmemory and 128 MiB for the JVM itself. */}}
+{{- define "dunlin.limitMiB" -}}
+{{- div (include "dunlin.bytes" .Values.resources.limits.memory | int64) 1048576 -}}
+{{- end -}}
+
+{{/* What the JVM itself takes of a node's limit, as in the node's BudgetRules. */}}
+{{- define "dunlin.jvmMiB" -}}
+{{- max 88 (min 128 (div (include "dunlin.limitMiB" . | int64) 16)) -}}
+{{- end -}}
+
+{{/* The smallest default heap: 256 MiB, or a quarter of a limit below 1 GiB. */}}
+{{- define "dunlin.heapMiBMin" -}}
+{{- max 64 (min 256 (div (include "dunlin.limitMiB" . | int64) 4)) -}}
+{{- end -}}
+
+{{/* The largest maxmemory that fits, by the sum of the node's BudgetRules. MemorySumTest compares the two. */}}
+{{- define "dunlin.fittingMiB" -}}
+{{- $mib := 1048576 -}}
+{{- $limit := mul (include "dunlin.limitMiB" . | int64) $mib -}}
+{{- $heap := mul (include "dunlin.heapMiB" . | int64) $mib -}}
+{{- $jvm := max (mul 88 $mib) (min (mul 128 $mib) (div $limit 16)) -}}
+{{- $reserve := div $limit 32 -}}
+{{- $clients := max $reserve (mul 16 $mib) (min (mul 32 $mib) (div $limit 16)) -}}
+{{- $left := sub $limit (add $jvm $reserve $clients) -}}
+{{- $resident := sub $left (min $heap (max (mul 128 $mib) (div $limit 8))) -}}
+{{- div (max 0 (min (sub $left $heap) (sub $resident (max (mul 16 $mib) (div $resident 9))))) $mib -}}
+{{- end -}}
+
+{{- define "dunlin.fittingPercent" -}}
+{{- div (mul (include "dunlin.fittingMiB" . | int64) 104857600) (include "dunlin.bytes" .Values.resources.limits.memory | int64) -}}
+{{- end -}}
+
+{{/* What the limit leaves beside maxmemory and the JVM itself. */}}
 {{- define "dunlin.spareMiB" -}}
 {{- $limit := include "dunlin.bytes" .Values.resources.limits.memory | int64 -}}
-{{- sub (div (sub $limit (include "dunlin.maxmemory" . | int64)) 1048576) 128 -}}
+{{- sub (div (sub $limit (include "dunlin.maxmemory" . | int64)) 1048576) (include "dunlin.jvmMiB" . | int64) -}}
 {{- end -}}
 
 {{/*
 Buffers of connections and replicas, which are outside the heap and maxmemory. They can reach twice this. By default it is 12 % of the limit,
-but no more than fits, and at least 64 MiB.
+but no more than fits, and at least 64 MiB, or a sixteenth of a limit below 1 GiB.
 */}}
 {{- define "dunlin.directMiB" -}}
 {{- $limit := include "dunlin.bytes" .Values.resources.limits.memory | int64 -}}
-{{- $fitsMiB := div (sub (include "dunlin.spareMiB" . | int64) (.Values.memory.heapMiB | default 256)) 2 -}}
-{{- .Values.memory.directMiB | default (max 64 (min $fitsMiB (max 128 (div (mul $limit 12) 104857600)))) -}}
+{{- $fitsMiB := div (sub (include "dunlin.spareMiB" . | int64) (.Values.memory.heapMiB | default (include "dunlin.heapMiBMin" . | int64))) 2 -}}
+{{- .Values.memory.directMiB | default (max 16 (min 64 (div $limit 16777216)) (min $fitsMiB (max 128 (div (mul $limit 12) 104857600)))) -}}
 {{- end -}}
 
 {{/* Without memory.directMiB, buffers borrow what is free of the limit, and the size above gives only the fixed limits. A JSON list. */}}
@@ -134,7 +165,7 @@ but no more than fits, and at least 64 MiB.
 {{- define "dunlin.heapMiB" -}}
 {{- $limit := include "dunlin.bytes" .Values.resources.limits.memory | int64 -}}
 {{- $leftMiB := sub (include "dunlin.spareMiB" . | int64) (mul 2 (include "dunlin.directMiB" . | int64)) -}}
-{{- .Values.memory.heapMiB | default (max 256 (min 8192 $leftMiB (div $limit 8388608))) -}}
+{{- .Values.memory.heapMiB | default (max (include "dunlin.heapMiBMin" . | int64) (min 8192 $leftMiB (div $limit 8388608))) -}}
 {{- end -}}
 
 {{/* "yes" if the chosen sizes fit only while the buffers stay below their maximum. */}}

@@ -7,9 +7,9 @@
 {{- fail (printf "The name %q is longer than 40 characters, which leaves no room for the pods' numbers: set fullnameOverride." $fullname) -}}
 {{- end -}}
 {{- $limit := include "dunlin.bytes" .Values.resources.limits.memory | int64 -}}
-{{- $needed := add (include "dunlin.maxmemory" . | int64) (mul (include "dunlin.heapMiB" . | int64) 1048576) (mul (include "dunlin.directMiB" . | int64) 1048576) (mul 128 1048576) -}}
+{{- $needed := add (include "dunlin.maxmemory" . | int64) (mul (include "dunlin.heapMiB" . | int64) 1048576) (mul (include "dunlin.directMiB" . | int64) 1048576) (mul (include "dunlin.jvmMiB" . | int64) 1048576) -}}
 {{- if gt $needed $limit -}}
-{{- fail (printf "resources.limits.memory of %s does not hold maxmemory, the Java heap, %s MiB for buffers and 128 MiB for the JVM itself (%d of %d bytes): raise the limit, or lower memory.maxmemoryPercent or memory.heapMiB." .Values.resources.limits.memory (include "dunlin.directMiB" .) $needed $limit) -}}
+{{- fail (printf "resources.limits.memory of %s does not hold maxmemory, the Java heap, %s MiB for buffers and %s MiB for the JVM itself (%d of %d bytes): raise the limit, or lower memory.maxmemoryPercent or memory.heapMiB. At most %s percent fit beside this heap." .Values.resources.limits.memory (include "dunlin.directMiB" .) (include "dunlin.jvmMiB" .) $needed $limit (include "dunlin.fittingPercent" .)) -}}
 {{- end -}}
 {{- if .Values.controlPlane.enabled -}}
 {{- $controlLimit := include "dunlin.bytes" .Values.controlPlane.resources.limits.memory | int64 -}}

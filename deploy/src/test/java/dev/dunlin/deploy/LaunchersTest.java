@@ -87,10 +87,49 @@ class LaunchersTest {
         assertThat(shell.run(START + "; " + START)).containsOnlyOnce("preparing for fast starts");
     }
 
+    /// {@return the JVM's arguments, if the launcher reads `/sys` and `/proc` below the home directory}
+    ///
+    /// @param files each with its path, a space and its content
+    private String startOn(String... files) throws Exception {
+        for (String file : files) {
+            String[] parts = file.split(" ", 2);
+            Path path = temp.resolve(parts[0]);
+            Files.createDirectories(path.getParent());
+            Files.writeString(path, parts[1] + "\n");
+        }
+        shell.run(
+                "mkdir -p proc; echo 'MemTotal: 67108864 kB' >proc/meminfo; sed -E \"s,/(sys|proc)/,$HOME&,g\" \"$CHECKOUT/dunlin-node\" >'a checkout/dunlin-node'");
+        return shell.run(START);
+    }
+
     @Test
-    void givenAKernel_whenANodeStarts_thenItAsksForHugePagesOnlyIfThatKnowsThem() throws Exception {
-        assertThat(shell.run(START).contains("<-XX:+UseTransparentHugePages><-Xlog:pagesize=off>"))
-                .isEqualTo(Files.isDirectory(Path.of("/sys/kernel/mm/transparent_hugepage")));
+    void givenAKernel_whenANodeStarts_thenItAsksOnlyForHugePagesOf2MiB() throws Exception {
+        String size = "sys/kernel/mm/transparent_hugepage/hpage_pmd_size ";
+
+        assertThat(startOn()).doesNotContain("HugePages");
+        assertThat(startOn(size + 536870912)).doesNotContain("HugePages");
+        assertThat(startOn(size + 2097152))
+                .contains("<-XX:+UseTransparentHugePages><-Xlog:pagesize=off>");
+    }
+
+    @Test
+    void givenAnEcsTask_whenOnlyAHiddenParentHasALimit_thenTheHeapFollowsIt() throws Exception {
+        assertThat(
+                        startOn(
+                                "proc/self/cgroup 9:memory:/ecs/task/container",
+                                "sys/fs/cgroup/memory/memory.limit_in_bytes 9223372036854771712",
+                                "sys/fs/cgroup/memory/memory.stat rss 4096\nhierarchical_memory_limit 536870912\ntotal_rss 4096"))
+                .contains("<-Xmx128m>");
+    }
+
+    @Test
+    void givenAUnitWithMemoryHigh_whenItIsBelowMemoryMax_thenTheHeapFollowsIt() throws Exception {
+        assertThat(
+                        startOn(
+                                "proc/self/cgroup 0::/system.slice/dunlin.service",
+                                "sys/fs/cgroup/system.slice/dunlin.service/memory.max 4294967296",
+                                "sys/fs/cgroup/system.slice/dunlin.service/memory.high 3221225472"))
+                .contains("<-Xmx768m>");
     }
 
     @Test
@@ -114,6 +153,13 @@ class LaunchersTest {
         assertThat(temp.resolve("recordings")).doesNotExist();
 
         assertThat(shell.run(START)).contains("<-XX:AOTCache=");
+    }
+
+    @Test
+    void givenTooLittleMemoryForARecording_whenANodeStarts_thenItStartsWithoutOne()
+            throws Exception {
+        assertThat(shell.run("DUNLIN_MEMORY=256m " + START)).doesNotContain("AOTCache=");
+        assertThat(temp.resolve("recordings")).doesNotExist();
     }
 
     @Test

@@ -16,6 +16,7 @@ import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.config.Version;
 import dev.dunlin.node.memory.MemoryBudget;
+import dev.dunlin.node.memory.PlatformWatch;
 import dev.dunlin.node.memory.ProcessLimit;
 import dev.dunlin.node.process.Daemon;
 import dev.dunlin.node.process.ProcessLog;
@@ -41,6 +42,8 @@ import org.slf4j.LoggerFactory;
 
 /// Starts one or more data nodes: `dunlin-node [redis.conf] [--directive value ...]`, with the same arguments as redis-server.
 public final class Main {
+
+    private static final Path ROOT = Path.of("/");
 
     private Main() {}
 
@@ -91,7 +94,7 @@ public final class Main {
                     ProcessLimit.read(
                             System.getenv("DUNLIN_MEMORY"),
                             ManagementFactory.getRuntimeMXBean().getInputArguments(),
-                            Path.of("/"));
+                            ROOT);
             MemoryBudget.limitProcess(limit);
             BufferShares.ofProcess().sizePool();
             byte[] input =
@@ -131,6 +134,15 @@ public final class Main {
     }
 
     private static void shareMemory(ProcessLimit limit, List<Settings> nodes) {
+        if (limit.limitBytes() < limit.givenBytes()) {
+            log().warn(
+                            "the control group allows less memory than DUNLIN_MEMORY or the chart says, so its limit is used limit_bytes={} given_bytes={}",
+                            limit.limitBytes(),
+                            limit.givenBytes());
+        }
+        if (limit.limitBytes() != ProcessLimit.UNKNOWN) {
+            PlatformWatch.start(limit, ROOT);
+        }
         if (limit.lends()) {
             long maxMemory =
                     nodes.stream()

@@ -31,6 +31,7 @@ final class ClientChecks {
     static List<Finding> run(ClusterSnapshot snapshot) {
         var checks = new ClientChecks(snapshot);
         checks.writes();
+        checks.maxMemory();
         checks.add(
                 Check.CONNECTIONS_REFUSED,
                 Severity.ERROR,
@@ -87,6 +88,36 @@ final class ClientChecks {
                 primaries(info -> isTight(info) && !isOutOfMemory(info)),
                 "more than 90% of maxmemory is used, and writes are refused at the limit",
                 moreMemory);
+    }
+
+    private void maxMemory() {
+        List<HostPort> nodes =
+                snapshot.answering(node ->
+                        Info.number(snapshot.infoOf(node), "maxmemory", 0)
+                                > fittingBytes(snapshot.infoOf(node)));
+        // The advised command changes all nodes, so its size must fit all of them.
+        long mib =
+                snapshot.topology().nodes().stream()
+                        .mapToLong(node -> fittingBytes(snapshot.infoOf(node)) >> 20)
+                        .min()
+                        .orElse(0);
+        add(
+                Check.MAXMEMORY_TOO_HIGH,
+                Severity.WARN,
+                nodes,
+                "maxmemory does not fit the memory limit, which leaves " + mib + " MiB for data",
+                mib == 0
+                        ? Remedy.NONE.noting("raise the memory limit, or lower the Java heap")
+                        : Remedy.clusterctl("config set maxmemory=" + mib + "mb")
+                                .noting(
+                                        "if the data is smaller; otherwise raise the memory limit"));
+    }
+
+    /// Nodes without a memory limit, and those of version 1.2.0 or older, cannot tell.
+    private static long fittingBytes(Map<String, String> info) {
+        return Info.number(info, "process_memory_limit", 0) == 0
+                ? Long.MAX_VALUE
+                : Info.number(info, "maxmemory_fitting", Long.MAX_VALUE);
     }
 
     /// The connections of replicas count towards the limit, but are not among `connected_clients`.

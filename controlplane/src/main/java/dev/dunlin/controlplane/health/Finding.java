@@ -77,6 +77,7 @@ public record Finding(Check check, Severity severity, String object, Advice seen
         COMMITS_WAITING,
         CONNECTIONS_REFUSED,
         MEMORY_NEAR_LIMIT,
+        MAXMEMORY_TOO_HIGH,
         CLUSTER_DEMOTED,
         CLUSTER_FENCED,
         PARTNER_HAS_DATA,

@@ -56,7 +56,8 @@ public final class Checklist {
                             "memory",
                             "every node has a memory limit that fits its machine",
                             CapacityItems::memory,
-                            Check.MEMORY_NEAR_LIMIT),
+                            Check.MEMORY_NEAR_LIMIT,
+                            Check.MAXMEMORY_TOO_HIGH),
                     row(
                             "failover",
                             "a replica takes over from each primary that fails",

@@ -63,6 +63,7 @@ class ClientHealthTest {
         "client_pause_left_ms=600000, WARN WRITES_PAUSED, CLIENT PAUSE",
         "used_memory=950 maxmemory=1000, WARN MEMORY_NEAR_LIMIT, 90%",
         "used_memory=950 maxmemory=1000 maxmemory_policy=volatile-ttl, WARN MEMORY_NEAR_LIMIT, 90%",
+        "maxmemory=209715200 process_memory_limit=268435456 maxmemory_fitting=67108864, WARN MAXMEMORY_TOO_HIGH, 64 MiB",
         "used_memory=5000000 save_points=3 dir_free_bytes=0, WARN DISK_NEAR_LIMIT, save may need",
         "held_slots_serial=1 held_slots=5-9, ERROR SLOTS_HELD, LOADING",
         "standby_role=demoted standby_generation=1, ERROR CLUSTER_DEMOTED, refuse writes",
@@ -94,6 +95,9 @@ class ClientHealthTest {
     @ParameterizedTest
     @CsvSource({
         "7001, used_memory=900 maxmemory=1000",
+        "7001, used_memory=1 maxmemory=1000 process_memory_limit=2000 maxmemory_fitting=1000",
+        "7001, used_memory=1 maxmemory=1000 process_memory_limit=0 maxmemory_fitting=0",
+        "7001, used_memory=1 maxmemory=1000 process_memory_limit=1001",
         "7001, used_memory=1001 maxmemory=1000 maxmemory_policy=allkeys-lru",
         "7001, used_memory=5000000 save_points=3 dir_free_bytes=5000000",
         "7001, used_memory=5000000 save_points=3 dir_free_bytes=-1",

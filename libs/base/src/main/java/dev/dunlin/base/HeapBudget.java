@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base;
 
+import java.util.function.LongSupplier;
+
 /// Divides the Java heap of the process. No other class of the node reads its size.
 ///
 /// ```
@@ -11,14 +13,21 @@ package dev.dunlin.base;
 ///
 /// The last third is the young generation. A large array must fit into the old one, and code that is not counted needs room too.
 ///
-/// Thread: any; there is no state.
+/// Thread: any.
 public final class HeapBudget {
     /// Less than this always fits into the part that is reserved, so callers need not ask.
     public static final int UNCHECKED_BYTES = 1 << 20;
 
     private static final long MAX_BYTES = Runtime.getRuntime().maxMemory();
 
+    private static volatile LongSupplier useBytesMax = () -> Long.MAX_VALUE;
+
     private HeapBudget() {}
+
+    /// Lowers [#usableBytes] while the process lacks the memory for its whole heap.
+    public static void limitUse(LongSupplier bytesMax) {
+        useBytesMax = bytesMax;
+    }
 
     /// {@return the limit of the heap}
     public static long maxBytes() {
@@ -33,7 +42,7 @@ public final class HeapBudget {
 
     /// {@return how much may be in use while a command runs}
     public static long usableBytes() {
-        return MAX_BYTES / 3 * 2;
+        return Math.min(MAX_BYTES / 3 * 2, useBytesMax.getAsLong());
     }
 
     /// {@return how much a command may still take without a collection; negative when too much is in use}

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.loop;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -20,6 +22,12 @@ final class SocketLoop extends SingleThreadIoEventLoop {
 
     private SocketLoop(Group group, Executor executor, IoHandlerFactory handlers) {
         super(group, executor, handlers);
+    }
+
+    @Override
+    public ChannelFuture register(Channel channel) {
+        SocketBuffers.limitIfAccepted(channel);
+        return super.register(channel);
     }
 
     @Override

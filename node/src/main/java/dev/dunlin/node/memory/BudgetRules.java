@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.memory;
 
+import java.util.OptionalInt;
+
 /// Divides the memory limit of a process.
 ///
 /// ```
@@ -25,6 +27,17 @@ public record BudgetRules(long limitBytes, long heapBytesMax) {
     private static final int FRAGMENTATION_PART = 8;
     private static final long FRAGMENTATION_BYTES_MIN = 16 * MIB;
 
+    /// What the JVM's files need in the page cache at the very least.
+    private static final long CACHE_BYTES_MIN = 8 * MIB;
+
+    /// What the node itself and a small script need of the heap.
+    private static final long HEAP_USE_BYTES_MIN = 24 * MIB;
+
+    /// The size at which Linux starts a receive buffer.
+    private static final long SOCKET_BYTES_MIN = 128 << 10;
+
+    private static final long SOCKET_BYTES_UNLIMITED = 2 * MIB;
+
     /// A value exists three times while it is written: as the request, as data and in the log.
     private static final int REQUEST_COPIES = 3;
 
@@ -47,6 +60,46 @@ public record BudgetRules(long limitBytes, long heapBytesMax) {
 
     long reserveBytes() {
         return limitBytes / RESERVE_PART;
+    }
+
+    /// {@return how much of the reserve clients may take} The other half is for socket buffers.
+    long clientExcessBytesMax() {
+        return reserveBytes() / 2;
+    }
+
+    /// {@return what socket buffers take from the usable memory}
+    long socketExcessBytes(long socketBytes) {
+        return Math.max(0, socketBytes - (reserveBytes() - clientExcessBytesMax()));
+    }
+
+    /// {@return what the kernel may buffer in each direction for a new connection} The first few connections have no limit.
+    ///
+    /// @param connections how many are open, with the new one
+    OptionalInt socketBytesMax(int connections) {
+        long bytes = Math.max(SOCKET_BYTES_MIN, reserveBytes() / connections);
+        return bytes >= SOCKET_BYTES_UNLIMITED ? OptionalInt.empty() : OptionalInt.of((int) bytes);
+    }
+
+    /// {@return what must really stay free, for clients and the page cache; see [CeilingRules]}
+    long headroomBytes() {
+        return clientBytesMin() + clientExcessBytesMax() + CACHE_BYTES_MIN;
+    }
+
+    /// {@return the size to which the heap may grow now} It gets back what it has lent only as far as that is free.
+    ///
+    /// @param takenBytes by data and buffers
+    long heapBytesAllowed(long takenBytes) {
+        return heapBytes(heapBytes(0) + usableBytes(0) - takenBytes);
+    }
+
+    /// {@return how much of the heap may be in use, so that it stays within `allowedBytes`} The JVM makes the heap up to 2.5 times as
+    /// large as its content, but touches only the content and the young generation.
+    ///
+    /// @param keptBytes the state that outlives commands
+    long heapUseBytesMax(long allowedBytes, long keptBytes) {
+        return Math.max(
+                HEAP_USE_BYTES_MIN + keptBytes,
+                Math.max(allowedBytes / 5 * 2, allowedBytes - heapBytesMax / 3));
     }
 
     /// {@return what clients may take even when nothing is free} A node without room for any request could not be helped.

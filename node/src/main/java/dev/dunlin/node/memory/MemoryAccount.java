@@ -22,6 +22,8 @@ public final class MemoryAccount implements AutoCloseable {
     private final long clientShareBytes;
     private final LongSupplier dataBytes;
     private final List<LongSupplier> passingBytes = new ArrayList<>();
+    private LongSupplier keptHeapBytes = () -> 0;
+    private long reportedHeapBytes;
     private long clientBytes;
     private long reportedBytes;
     private long reportedClientBytes;
@@ -39,6 +41,11 @@ public final class MemoryAccount implements AutoCloseable {
     /// Adds memory that becomes free again without a client's help, such as the log.
     public void count(LongSupplier bytes) {
         passingBytes.add(bytes);
+    }
+
+    /// Sets the source of what the node keeps in the Java heap between commands.
+    public void countHeap(LongSupplier bytes) {
+        keptHeapBytes = bytes;
     }
 
     /// {@return whether buffers and old values may use what is free} Then they do not count towards `maxmemory`.
@@ -83,7 +90,7 @@ public final class MemoryAccount implements AutoCloseable {
 
     /// {@return how much of the reserve clients may take}
     public long clientExcessBytesMax() {
-        return budget.rules().reserveBytes() / 2;
+        return budget.rules().clientExcessBytesMax();
     }
 
     /// {@return the memory limit of the process; 0 if it is unknown}
@@ -94,6 +101,19 @@ public final class MemoryAccount implements AutoCloseable {
     /// {@return the largest `maxmemory` that fits the limit, if so many nodes share it equally; 0 if the limit is unknown}
     public long fittingBytes(int nodes) {
         return budget.rules().fittingBytes() / nodes;
+    }
+
+    /// {@return how large the data may be until the next tick, if `maxmemory` does not fit} The limit must be known.
+    ///
+    /// @param usedBytes its size now
+    public long dataCeilingBytes(CeilingRules ceiling, long usedBytes, int nodes) {
+        BudgetRules rules = budget.rules();
+        long ofOthers = budget.nodeBytes() - reportedBytes;
+        long bytes =
+                ceiling.next(usedBytes, budget.freeWithoutBuffersBytes(), rules.headroomBytes());
+        // The other nodes may take what is free at the same time.
+        bytes = Math.min(bytes, usedBytes + Math.max(0, bytes - usedBytes) / nodes);
+        return Math.max(rules.fittingBytes() - ofOthers, bytes);
     }
 
     /// {@return whether the process has a known limit, and nothing is free within it}
@@ -129,9 +149,15 @@ public final class MemoryAccount implements AutoCloseable {
         reportedClientBytes = ofClients;
     }
 
+    private void reportHeap(long bytes) {
+        budget.addKeptHeap(bytes - reportedHeapBytes);
+        reportedHeapBytes = bytes;
+    }
+
     public void tick() {
         if (isKnown) {
             report(ownBytes(), clientBytes);
+            reportHeap(keptHeapBytes.getAsLong());
             budget.tick();
         }
     }
@@ -140,5 +166,6 @@ public final class MemoryAccount implements AutoCloseable {
     @Override
     public void close() {
         report(0, 0);
+        reportHeap(0);
     }
 }

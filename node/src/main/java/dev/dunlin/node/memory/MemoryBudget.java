@@ -3,28 +3,50 @@ package dev.dunlin.node.memory;
 
 import dev.dunlin.base.HeapBudget;
 import dev.dunlin.node.config.BufferShares;
+import dev.dunlin.node.observe.ProcessStats;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /// The memory of a process, which all its nodes share. Each [MemoryAccount] reports what its node takes.
 ///
 /// Thread: any.
 public final class MemoryBudget {
     private static volatile MemoryBudget ofProcess =
-            of(new ProcessLimit(ProcessLimit.UNKNOWN, Long.MAX_VALUE, false));
+            of(new ProcessLimit(ProcessLimit.UNKNOWN, ProcessLimit.UNKNOWN, Long.MAX_VALUE, false));
 
-    private final BudgetRules rules;
     private final boolean lends;
     private final BufferPool pool;
+    private final LongSupplier committedHeapBytes;
+    private final LongSupplier residentBytes;
+    private final AtomicLong keptHeapBytes = new AtomicLong();
     private final AtomicLong nodeBytes = new AtomicLong();
     private final AtomicLong clientBytes = new AtomicLong();
 
     /// The most that the pool has taken since freed memory was last given back.
     private final AtomicLong poolPeakBytes = new AtomicLong();
 
+    private volatile BudgetRules rules;
+    private volatile long socketBytes;
     private volatile long usableBytes;
 
+    /// The size of the heap as far as it counts. Growth that the JVM has not touched yet must not disconnect clients, so it counts as
+    /// they release memory.
+    private volatile long heapBytes;
+
+    /// The size that the heap could reach by the resident memory of the last tick.
+    private volatile long heapBytesReachable = Long.MAX_VALUE;
+
     /// @param lends see [ProcessLimit#lends]
-    MemoryBudget(BudgetRules rules, boolean lends, BufferPool pool) {
+    /// @param residentBytes of the process, without files
+    MemoryBudget(
+            BudgetRules rules,
+            boolean lends,
+            BufferPool pool,
+            LongSupplier committedHeapBytes,
+            LongSupplier residentBytes) {
+        this.committedHeapBytes = committedHeapBytes;
+        this.residentBytes = residentBytes;
         this.rules = rules;
         this.lends = lends;
         this.pool = pool;
@@ -35,7 +57,9 @@ public final class MemoryBudget {
         return new MemoryBudget(
                 new BudgetRules(limit.limitBytes(), HeapBudget.maxBytes()),
                 limit.lends(),
-                new NettyPool());
+                new NettyPool(),
+                HeapBudget::committedBytes,
+                ProcessStats::anonymousBytes);
     }
 
     public static MemoryBudget ofProcess() {
@@ -45,6 +69,9 @@ public final class MemoryBudget {
     /// Sets the limit of [#ofProcess]. Must be called before any class of Netty is used.
     public static void limitProcess(ProcessLimit limit) {
         ofProcess = of(limit);
+        if (ofProcess.isKnown()) {
+            HeapBudget.limitUse(ofProcess::heapUseBytesMax);
+        }
         if (limit.lends()) {
             System.setProperty("io.netty.maxDirectMemory", Long.toString(limit.limitBytes()));
         }
@@ -61,6 +88,60 @@ public final class MemoryBudget {
                             rules.requestBytes(maxMemoryBytes))
                     .applyToProcess();
         }
+    }
+
+    /// See [BudgetRules#socketBytesMax].
+    public OptionalInt socketBytesMax(int connections) {
+        return isKnown() ? rules.socketBytesMax(connections) : OptionalInt.empty();
+    }
+
+    /// {@return whether the process can really grow by so much, and still has its headroom}
+    public boolean canGrowBy(long bytes) {
+        return !isKnown() || reallyFreeBytes() - bytes >= rules.headroomBytes();
+    }
+
+    /// {@return what the limit leaves beside the resident memory and the socket buffers}
+    private long reallyFreeBytes() {
+        return rules.limitBytes() - residentBytes.getAsLong() - socketBytes;
+    }
+
+    /// {@return what the limit would really leave without any buffers of clients}
+    long freeWithoutBuffersBytes() {
+        return reallyFreeBytes() + socketBytes + bufferBytes();
+    }
+
+    private long bufferBytes() {
+        return Math.max(Math.max(pool.allocatedBytes(), poolPeakBytes.get()), clientBytes.get());
+    }
+
+    /// {@return how much of the heap may be in use now}
+    long heapUseBytesMax() {
+        return rules.heapUseBytesMax(
+                Math.min(heapBytesAllowed(), heapBytesReachable), keptHeapBytes.get());
+    }
+
+    private long heapBytesAllowed() {
+        return rules.heapBytesAllowed(
+                nodeBytes.get()
+                        + rules.socketExcessBytes(socketBytes)
+                        + Math.max(rules.clientBytesMin(), bufferBytes()));
+    }
+
+    void socketsTake(long bytes) {
+        socketBytes = bytes;
+    }
+
+    /// The heap and the fixed limits keep their sizes.
+    void resize(long limitBytes) {
+        rules = new BudgetRules(limitBytes, rules.heapBytesMax());
+    }
+
+    void addKeptHeap(long moreBytes) {
+        keptHeapBytes.addAndGet(moreBytes);
+    }
+
+    long nodeBytes() {
+        return nodeBytes.get();
     }
 
     boolean isKnown() {
@@ -106,7 +187,10 @@ public final class MemoryBudget {
 
     /// Measures the heap, and gives freed buffers back to the system if they would matter.
     void tick() {
-        usableBytes = rules.usableBytes(HeapBudget.committedBytes());
+        long committedBytes = committedHeapBytes.getAsLong();
+        heapBytes = Math.min(committedBytes, Math.max(heapBytes, heapBytesAllowed()));
+        heapBytesReachable = committedBytes + reallyFreeBytes() - rules.headroomBytes() / 2;
+        usableBytes = rules.usableBytes(heapBytes) - rules.socketExcessBytes(socketBytes);
         long slackBytesMax = Math.max(rules.reserveBytes() / 4, freeBytes(0, 0) / 16);
         if (pool.allocatedBytes() - clientBytes.get() > slackBytesMax) {
             pool.releaseCached();

@@ -3,7 +3,6 @@ package dev.dunlin.node.memory;
 
 import dev.dunlin.node.config.ConfigException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -14,9 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// What a process knows about its memory when it starts.
 ///
 /// @param limitBytes [#UNKNOWN] if it has no limit
+/// @param givenBytes the limit that the user or the chart has named, or [#UNKNOWN]
 /// @param directBytes `-XX:MaxDirectMemorySize`, or [Long#MAX_VALUE]
 /// @param capped whether the user has chosen `directBytes`
-public record ProcessLimit(long limitBytes, long directBytes, boolean capped) {
+public record ProcessLimit(long limitBytes, long givenBytes, long directBytes, boolean capped) {
     public static final long UNKNOWN = 0;
 
     private static final String VARIABLE = "DUNLIN_MEMORY";
@@ -28,12 +28,11 @@ public record ProcessLimit(long limitBytes, long directBytes, boolean capped) {
 
     private static final long LIMIT_BYTES_MIN = 128L << 20;
 
-    /// Version 1 of control groups shows a number near 2^63 for no limit.
-    private static final long UNLIMITED_BYTES = 1L << 60;
+    private static final long SIZE_BYTES_MAX = 1L << 60;
 
     private static final Pattern SIZE = Pattern.compile("(\\d{1,18})(?:([kmgt])(?:i?b?))?");
 
-    /// {@return the limit from the variable, else from the JVM's options, else from the control group}
+    /// {@return the limit from the variable, else from the JVM's options, or that of the control group if it is lower}
     ///
     /// @param variable the value of `DUNLIN_MEMORY`
     /// @param root the directory that has `proc` and `sys`
@@ -55,8 +54,15 @@ public record ProcessLimit(long limitBytes, long directBytes, boolean capped) {
         if (variable != null && !variable.isBlank()) {
             limitBytes = limit(VARIABLE, variable);
         }
-        return new ProcessLimit(
-                limitBytes == UNKNOWN ? ofControlGroups(root) : limitBytes, directBytes, capped);
+        long groupBytes = new ControlGroups(root).readLimit().bytes();
+        return new ProcessLimit(lower(limitBytes, groupBytes), limitBytes, directBytes, capped);
+    }
+
+    /// {@return the lower of two limits, which may be [#UNKNOWN]}
+    static long lower(long bytes, long otherBytes) {
+        return bytes == UNKNOWN || otherBytes == UNKNOWN
+                ? Math.max(bytes, otherBytes)
+                : Math.min(bytes, otherBytes);
     }
 
     /// {@return whether buffers may use all memory that is free}
@@ -81,29 +87,6 @@ public record ProcessLimit(long limitBytes, long directBytes, boolean capped) {
         }
         int shift = size.group(2) == null ? 0 : 10 * (1 + "kmgt".indexOf(size.group(2)));
         long number = Long.parseLong(size.group(1));
-        return number < UNLIMITED_BYTES >> shift ? number << shift : -1;
-    }
-
-    /// The limits of all parents hold too. A container may see only its own group, as the root of the hierarchy.
-    private static long ofControlGroups(Path root) throws IOException {
-        Path groups = root.resolve("proc/self/cgroup");
-        long lowest = UNLIMITED_BYTES;
-        for (String line :
-                Files.isReadable(groups) ? Files.readAllLines(groups) : List.<String>of()) {
-            String[] fields = line.split(":", 3);
-            if (fields.length < 3 || !(fields[1].isEmpty() || fields[1].contains("memory"))) {
-                continue;
-            }
-            boolean unified = fields[1].isEmpty();
-            Path top = root.resolve(unified ? "sys/fs/cgroup" : "sys/fs/cgroup/memory");
-            for (Path group = Path.of(top + fields[2]);
-                    group != null && group.startsWith(top);
-                    group = group.getParent()) {
-                Path file = group.resolve(unified ? "memory.max" : "memory.limit_in_bytes");
-                long bytes = Files.isReadable(file) ? size(Files.readString(file)) : -1;
-                lowest = bytes > 0 ? Math.min(lowest, bytes) : lowest;
-            }
-        }
-        return lowest == UNLIMITED_BYTES ? UNKNOWN : lowest;
+        return number < SIZE_BYTES_MAX >> shift ? number << shift : -1;
     }
 }

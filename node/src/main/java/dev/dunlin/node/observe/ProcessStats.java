@@ -41,6 +41,22 @@ public final class ProcessStats {
                 : 0;
     }
 
+    /// {@return the same without mapped files, whose pages the kernel can drop}
+    public static long anonymousBytes() {
+        List<String> fields = words(Path.of("/proc/self/statm"));
+        return fields.size() > 2
+                ? (Long.parseLong(fields.get(1)) - Long.parseLong(fields.get(2)))
+                        * NativeRegion.SYSTEM_PAGE_BYTES
+                : 0;
+    }
+
+    /// {@return a number that is above all open file descriptors}
+    public static long fileDescriptorSlots() {
+        List<String> fields = words(Path.of("/proc/self/status"));
+        int name = fields.lastIndexOf("FDSize:");
+        return name < 0 ? 0 : Long.parseLong(fields.get(name + 1));
+    }
+
     /// {@return the machine's memory in bytes}
     public static long systemBytes() {
         List<String> fields = words(Path.of("/proc/meminfo"));

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.AppenderBase;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.ProcessDirectives;
@@ -28,8 +29,9 @@ import org.slf4j.LoggerFactory;
 /// Thread: any. Logback lets one thread at a time write.
 public final class ProcessLog extends AppenderBase<ILoggingEvent> {
     private static final String NAME = "dunlin-process";
-    private static final ThreadLocal<@Nullable AtomicBoolean> MUTED =
-            new InheritableThreadLocal<>();
+    private static final ThreadLocal<@Nullable Muting> MUTED = new InheritableThreadLocal<>();
+
+    private record Muting(String prefix, AtomicBoolean active) {}
 
     private final LoggerContext loggers;
 
@@ -62,12 +64,12 @@ public final class ProcessLog extends AppenderBase<ILoggingEvent> {
     }
 
     /// Suppresses everything but errors for this thread, and for all threads that descend from it
-    /// from now on.
+    /// from now on. Errors become warnings that begin with `prefix`.
     ///
     /// @return what ends this
-    public static Runnable mute() {
+    public static Runnable mute(String prefix) {
         var muted = new AtomicBoolean(true);
-        MUTED.set(muted);
+        MUTED.set(new Muting(prefix, muted));
         return () -> muted.set(false);
     }
 
@@ -110,10 +112,24 @@ public final class ProcessLog extends AppenderBase<ILoggingEvent> {
 
     @Override
     protected void append(ILoggingEvent event) {
-        AtomicBoolean muted = MUTED.get();
-        if (muted != null && muted.get() && !event.getLevel().isGreaterOrEqual(Level.ERROR)) {
-            return;
+        Muting muting = MUTED.get();
+        if (muting == null || !muting.active().get()) {
+            publish(event);
+        } else if (event.getLevel().isGreaterOrEqual(Level.ERROR)) {
+            publish(
+                    new LoggingEvent(
+                            NAME,
+                            loggers.getLogger(event.getLoggerName()),
+                            Level.WARN,
+                            muting.prefix() + event.getFormattedMessage(),
+                            event.getThrowableProxy() instanceof ThrowableProxy cause
+                                    ? cause.getThrowable()
+                                    : null,
+                            null));
         }
+    }
+
+    private void publish(ILoggingEvent event) {
         write(event);
         Syslog also = syslog;
         if (also != null && !also.write(event) && !syslogFailed) {

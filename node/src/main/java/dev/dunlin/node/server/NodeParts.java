@@ -282,6 +282,7 @@ final class NodeParts {
                         BufferShares.ofProcess().clientBytes(),
                         keyspace.allocator()::residentBytes);
         memory.count(log::memoryBytes);
+        memory.countHeap(heap::bytes);
         log.borrowWhile(memory::canLend);
         writeLog = new LogWriter(log);
         runner = new CommandRunner(commands, context, guards, writeLog);

@@ -13,6 +13,7 @@ import dev.dunlin.node.eviction.EvictionTime;
 import dev.dunlin.node.eviction.ResidentRules;
 import dev.dunlin.node.eviction.Victims;
 import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.memory.CeilingRules;
 import dev.dunlin.node.memory.MemoryAccount;
 import dev.dunlin.node.observe.LatencyMonitor;
 import dev.dunlin.node.replication.ReplicationLog;
@@ -33,6 +34,8 @@ import org.slf4j.LoggerFactory;
 ///                the part of the backlog that only uses free memory (BacklogSize)
 ///                deleted data that a running snapshot still has to write
 /// ```
+///
+/// If `maxmemory` is missing or does not fit the memory limit of the process, the same happens when that memory really runs out.
 ///
 /// Deleted data that still takes memory is freed first, so that no key is evicted for memory that becomes free anyway. The copies
 /// of a slot migration go next: their owner still has these keys, so the migration fails and nothing is lost.
@@ -59,6 +62,8 @@ public final class MemoryLimit {
 
     private static final int STANDBY_MARGIN_PART = 16;
 
+    private static final long CEILING_WARNING_PAUSE_MS = 600_000;
+
     private static final Setting<?>[] SETTINGS = {
         Directives.MAX_MEMORY,
         Directives.MAX_MEMORY_POLICY,
@@ -77,17 +82,24 @@ public final class MemoryLimit {
     private final CommandRunner runner;
     private final ReplicationLog log;
     private final ClientMemory clients;
+    private final MemoryAccount memory;
     private final KeyspaceStats stats;
     private final LatencyMonitor latency;
     private final BooleanSupplier mayEvict;
     private final BooleanSupplier dropCopies;
     private final Runnable endOfTurn;
     private final Victims victims;
+    private final CeilingRules ceiling = new CeilingRules();
 
     /// Data may not take more, whatever `maxmemory` says.
     private final long dataBytesMax;
 
     private long limitBytes;
+
+    /// What the data may take by the memory that was really free at the last tick, if `maxmemory` does not fit.
+    private long ceilingBytes = Long.MAX_VALUE;
+
+    private long nextCeilingWarningMs = Long.MIN_VALUE;
     private long backlogBytesWanted;
     private long timeLimitNs;
     private ResidentRules rules = new ResidentRules(0);
@@ -120,6 +132,7 @@ public final class MemoryLimit {
         this.runner = runner;
         this.log = log;
         this.clients = clients;
+        this.memory = memory;
         this.stats = runner.context().services().stats();
         this.latency = runner.context().services().observation().latency();
         this.mayEvict = mayEvict;
@@ -127,9 +140,9 @@ public final class MemoryLimit {
         this.endOfTurn = endOfTurn;
         this.dataBytesMax = keyspace.regionBytes() - keyspace.regionBytes() / RESERVED_PART;
         this.victims = new Victims(keyspace, new SplittableRandom());
-        stats.maxMemoryFittingBytes = memory.fittingBytes(settings.nodesInProcess());
         settings.onChange(this::settingsChanged, SETTINGS);
         configure();
+        checkFit();
     }
 
     private void configure() {
@@ -159,11 +172,48 @@ public final class MemoryLimit {
     private void settingsChanged() {
         long before = limitBytes;
         configure();
-        if (limitBytes != before && isOver()) {
+        if (limitBytes != before) {
+            checkFit();
+        }
+        if (limitBytes != before && isOverMaxMemory()) {
             LOG.warn(
                     "maxmemory is below the current memory usage maxmemory={} used={}",
                     limitBytes,
                     usedBytes());
+        }
+    }
+
+    private void checkFit() {
+        stats.memoryLimitBytes = memory.limitBytes();
+        stats.maxMemoryFittingBytes = memory.fittingBytes(settings.nodesInProcess());
+        if (memory.limitBytes() > 0 && limitBytes > stats.maxMemoryFittingBytes) {
+            LOG.warn(
+                    "maxmemory does not fit the memory limit, so maxmemory-policy may apply earlier; lower it to the fitting size, or raise the limit maxmemory={} maxmemory_fitting={} limit_bytes={}",
+                    limitBytes,
+                    stats.maxMemoryFittingBytes,
+                    memory.limitBytes());
+        }
+    }
+
+    /// A node that cannot evict, because it loads or replicates, has no ceiling. So it starts from the data that it has then.
+    private void measureCeiling() {
+        boolean fits = limitBytes > 0 && limitBytes <= stats.maxMemoryFittingBytes;
+        if (fits || memory.limitBytes() == 0 || !mayEvict.getAsBoolean()) {
+            ceiling.reset();
+            ceilingBytes = Long.MAX_VALUE;
+        } else {
+            ceilingBytes = memory.dataCeilingBytes(ceiling, dataBytes(), settings.nodesInProcess());
+        }
+    }
+
+    private void warnOfCeiling() {
+        if (dataBytes() > ceilingBytes && loop.steadyMs() >= nextCeilingWarningMs) {
+            nextCeilingWarningMs = loop.steadyMs() + CEILING_WARNING_PAUSE_MS;
+            LOG.warn(
+                    "the memory limit is nearly reached, so maxmemory-policy applies now; raise the limit or add shards used={} maxmemory_fitting={} limit_bytes={}",
+                    dataBytes(),
+                    stats.maxMemoryFittingBytes,
+                    memory.limitBytes());
         }
     }
 
@@ -177,6 +227,10 @@ public final class MemoryLimit {
     }
 
     private boolean isOver() {
+        return isOverMaxMemory() || dataBytes() > ceilingBytes;
+    }
+
+    private boolean isOverMaxMemory() {
         return (limitBytes > 0 && usedBytes() > limitBytes) || keyspace.usedBytes() > dataBytesMax;
     }
 
@@ -197,7 +251,7 @@ public final class MemoryLimit {
                 log.active()
                         ? Math.min(log.memoryBytes() + payloadBytes, log.backlogBytes())
                         : logBytes;
-        return keyspace.usedBytes() <= dataBytesMax
+        return hasRoomInProcess()
                 && (limitBytes == 0
                         || usedBytes() - logBytes + logBytesAfter
                                 <= limitBytes - limitBytes / MIGRATION_MARGIN_PART);
@@ -206,14 +260,22 @@ public final class MemoryLimit {
     /// {@return whether a standby may apply more writes} It cannot evict, and its source may be at the same limit. So it needs some room above
     /// `maxmemory`, or it would never get the deletions that make room.
     public boolean hasRoomForStandby() {
-        return keyspace.usedBytes() <= dataBytesMax
+        return hasRoomInProcess()
                 && (limitBytes == 0
                         || usedBytes() <= limitBytes + limitBytes / STANDBY_MARGIN_PART);
+    }
+
+    private boolean hasRoomInProcess() {
+        return keyspace.usedBytes() <= dataBytesMax && dataBytes() <= ceilingBytes;
     }
 
     /// Called on every tick, so that a node without traffic also gets below its limit.
     public void tick() {
         measureOthers();
+        if (memory.limitBytes() != stats.memoryLimitBytes) {
+            checkFit();
+        }
+        measureCeiling();
         long evicted = stats.evictedKeys;
         makeRoom();
         if (stats.evictedKeys != evicted) {
@@ -232,7 +294,11 @@ public final class MemoryLimit {
             return true;
         }
         clients.forgetFreed();
-        return !mayEvict.getAsBoolean() || evictUntilItFits();
+        if (!mayEvict.getAsBoolean()) {
+            return true;
+        }
+        warnOfCeiling();
+        return evictUntilItFits();
     }
 
     /// {@return false when there is no key left to evict}
@@ -269,9 +335,13 @@ public final class MemoryLimit {
     }
 
     private boolean isTimeUp(long spentNs) {
-        return spentNs > timeLimitNs
-                && (spentNs > LAGGING_TIME_LIMIT_NS
-                        || !rules.evictionLags(dataBytes(), dataBytesBefore));
+        return spentNs > timeLimitNs && (spentNs > LAGGING_TIME_LIMIT_NS || !evictionLags());
+    }
+
+    /// Above the ceiling there is no margin.
+    private boolean evictionLags() {
+        return rules.evictionLags(dataBytes(), dataBytesBefore)
+                || dataBytes() > Math.max(ceilingBytes, dataBytesBefore);
     }
 
     private void evict() {

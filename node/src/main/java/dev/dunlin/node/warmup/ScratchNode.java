@@ -94,7 +94,7 @@ final class ScratchNode implements AutoCloseable {
                     CommandLine.parse(words, InputStream.nullInputStream()).each().getFirst();
             settings.awaitsNews(false);
             node = Node.start(settings, () -> {});
-            node.ready().join();
+            node.ready().copy().orTimeout(30, TimeUnit.SECONDS).join();
         } catch (ConfigException | NodesConfException | RuntimeException e) {
             throw new IOException(e.getMessage(), e);
         }

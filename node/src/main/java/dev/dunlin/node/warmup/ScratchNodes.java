@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/// A [ScratchNode] that stands alone, or a cluster of them that serves at once. They log only errors.
+/// A [ScratchNode] that stands alone, or a cluster of them that serves at once. They log only errors, as warnings of the warm-up.
 ///
 /// Thread: one owner.
 final class ScratchNodes implements AutoCloseable {
@@ -20,7 +20,8 @@ final class ScratchNodes implements AutoCloseable {
     static final int REPLICA = 1;
     static final int EMPTY = 2;
 
-    private final Runnable unmute = ProcessLog.mute();
+    private final Runnable unmute =
+            ProcessLog.mute("in a scratch node of the warm-up, not in the real node: ");
     private final String password = UUID.randomUUID().toString();
     private final List<ScratchNode> nodes = new ArrayList<>();
     private final Path parent;
@@ -141,11 +142,18 @@ final class ScratchNodes implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try {
-            for (ScratchNode node : nodes.reversed()) {
-                node.close();
-            }
+            closeFrom(0);
         } finally {
             unmute.run();
+        }
+    }
+
+    /// Closes the last node first. A failure does not leave the others running.
+    private void closeFrom(int member) throws IOException {
+        if (member < nodes.size()) {
+            try (var _ = get(member)) {
+                closeFrom(member + 1);
+            }
         }
     }
 }

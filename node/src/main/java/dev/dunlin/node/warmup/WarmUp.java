@@ -6,6 +6,7 @@ import dev.dunlin.node.config.ConfigException;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.memory.MemoryBudget;
 import dev.dunlin.node.observe.ProcessStats;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,6 +30,9 @@ public final class WarmUp {
 
     /// With fewer file descriptors, the scratch nodes would take a large part of those for clients.
     private static final long FILES_MIN = 512;
+
+    /// What further scratch nodes and the compilers may take before the next check.
+    private static final long GROWTH_BYTES = 32L << 20;
 
     /// The scratch replica starts only then. So a short warm-up stays cheap, and so does that of a restarted
     /// primary, whose clients return after 2 s.
@@ -117,6 +121,11 @@ public final class WarmUp {
                     FILES_MIN);
             return;
         }
+        if (lacksMemory()) {
+            LOG.warn(
+                    "not warmed up, so the first seconds are slow reason=\"too little memory is free\"");
+            return;
+        }
         long calledNs = System.nanoTime();
         try {
             String result;
@@ -140,6 +149,8 @@ public final class WarmUp {
             LOG.info("warmed up {}", result);
         } catch (IOException e) {
             LOG.warn("not warmed up, so the first seconds are slow reason=\"{}\"", e.toString());
+        } catch (RuntimeException | Error e) {
+            LOG.warn("not warmed up, so the first seconds are slow reason=\"{}\"", e.toString(), e);
         }
         // Otherwise the first clients wait while the objects that survive from startup are copied.
         // If they have come already, they would wait for this.
@@ -148,9 +159,14 @@ public final class WarmUp {
         }
     }
 
+    private static boolean lacksMemory() {
+        return !MemoryBudget.ofProcess().canGrowBy(GROWTH_BYTES);
+    }
+
     /// The rounds of a warm-up. Each way to run them returns why they have ended, for the log.
     private final class Run {
         private static final String STOPPED = "shutdown";
+        private static final String NO_MEMORY = "memory";
 
         private final ScratchNodes nodes;
         private final Exercise exercise;
@@ -180,6 +196,9 @@ public final class WarmUp {
                 if (stopped.getAsBoolean()) {
                     return STOPPED;
                 }
+                if (exercise.rounds() % STEP_ROUNDS == 0 && lacksMemory()) {
+                    return NO_MEMORY;
+                }
                 if (elapsedMs() >= REPLICA_AFTER_MS && exercise.rounds() % STEP_ROUNDS == 0) {
                     boolean _ = complete();
                 }
@@ -192,6 +211,9 @@ public final class WarmUp {
             var rules = new WarmUpRules();
             var compilers = new CompilerWork();
             while (!stopped.getAsBoolean()) {
+                if (lacksMemory()) {
+                    return NO_MEMORY;
+                }
                 Activity activity = real.activity();
                 boolean grows =
                         activity != Activity.SERVING

@@ -40,7 +40,7 @@ class ConfigurationPageTest {
             | | default | |
             |---|---|---|
             | `--nodes N` | 1 | run N nodes in one process, on consecutive ports, with a directory for each |
-            | `DUNLIN_HEAP` | a quarter of the memory, from `256m` to `8g` | limit of the Java heap, for scripts and the state of clients; data is not in it |
+            | `DUNLIN_HEAP` | a quarter of the memory, from `64m` to `8g` | limit of the Java heap, for scripts and the state of clients; data is not in it |
             | `DUNLIN_MEMORY` | the limit of the container or systemd unit | [memory limit](../start/sizing.md) of the process, such as `8g`; buffers use what the data leaves free of it |
             | `DUNLIN_DIRECT` | none; `4g` without a memory limit | a fixed limit for the buffers of clients, replicas and files; nothing is borrowed, and clients still wait at the memory limit |
             | `DUNLIN_WARM_UP_MS` | unset | a fixed length of the JIT [warm-up](warm-up.md) at startup, in milliseconds; 0 turns it off. If it is not set, a standalone primary takes 1400 before it serves, and any other node warms up until its code is compiled |

@@ -17,7 +17,9 @@ class MemoryAccountTest {
     private final AtomicLong cached = new AtomicLong();
     private final AtomicLong trims = new AtomicLong();
     private final AtomicLong data = new AtomicLong();
-    private final MemoryBudget budget = new MemoryBudget(POD, true, new Pool());
+    private final AtomicLong heap = new AtomicLong(32 * MIB);
+    private final AtomicLong resident = new AtomicLong();
+    private final MemoryBudget budget = budget(POD, true);
     private final MemoryAccount node = new MemoryAccount(budget, 108 * MIB, data::get);
 
     private final class Pool implements BufferPool {
@@ -35,6 +37,10 @@ class MemoryAccountTest {
         public void returnFreed() {
             trims.incrementAndGet();
         }
+    }
+
+    private MemoryBudget budget(BudgetRules rules, boolean lends) {
+        return new MemoryBudget(rules, lends, new Pool(), heap::get, resident::get);
     }
 
     private long room(long takenMib) {
@@ -100,8 +106,7 @@ class MemoryAccountTest {
 
     @Test
     void givenASizeThatTheUserChose_whenDataGrows_thenClientsHaveTheirShareAsFarAsItIsFree() {
-        var capped =
-                new MemoryAccount(new MemoryBudget(POD, false, new Pool()), 500 * MIB, data::get);
+        var capped = new MemoryAccount(budget(POD, false), 500 * MIB, data::get);
         assertThat(capped.clientRoomBytes(0)).isEqualTo(500 * MIB);
         assertThat(capped.clientLimitBytes(500 * MIB)).isEqualTo(500 * MIB);
         assertThat(capped.canLend()).isFalse();
@@ -113,12 +118,55 @@ class MemoryAccountTest {
 
     @Test
     void givenNoKnownLimit_whenDataGrows_thenClientsHaveTheirShare() {
-        var unknown = new MemoryBudget(new BudgetRules(0, 256 * MIB), false, new Pool());
+        var unknown = budget(new BudgetRules(0, 256 * MIB), false);
         var fixed = new MemoryAccount(unknown, 108 * MIB, () -> 9000 * MIB);
 
         assertThat(fixed.clientRoomBytes(0)).isEqualTo(108 * MIB);
         assertThat(fixed.clientExcessBytesMax()).isZero();
         assertThat(fixed.isExhausted()).isFalse();
+    }
+
+    @Test
+    void givenSocketBuffersBeyondTheirReserve_whenATickPasses_thenClientsLoseThatRoom() {
+        data.set(1228 * MIB);
+        budget.socketsTake(81 * MIB);
+
+        node.tick();
+
+        assertThat(room(0)).isEqualTo(372 - (81 - 32));
+        assertThat(node.clientRoomBytesMax() / MIB).isEqualTo(372 - (81 - 32));
+    }
+
+    @Test
+    void givenClientsThatBorrowedFromTheHeap_whenItWantsToGrow_thenItGetsOnlyWhatIsFree() {
+        MemoryBudget launched = budget(new BudgetRules(2048 * MIB, 512 * MIB), true);
+        var full = new MemoryAccount(launched, 108 * MIB, () -> 1228 * MIB);
+        full.tick();
+        assertThat(launched.heapUseBytesMax()).isGreaterThanOrEqualTo(512 * MIB / 3 * 2);
+
+        full.clientsTake(372 * MIB);
+        heap.set(400 * MIB);
+        full.tick();
+        assertThat(launched.heapUseBytesMax() / MIB).isEqualTo(256 * 2 / 5);
+        assertThat(full.clientRoomBytes(372 * MIB) / MIB).isEqualTo(372);
+
+        full.clientsTake(0);
+        full.tick();
+        assertThat(full.clientRoomBytes(0) / MIB).isEqualTo(372 - (400 - 256));
+    }
+
+    @Test
+    void givenMoreDataThanFits_whenClientsTakeTheRestOfTheMemory_thenItsCeilingStays() {
+        var ceiling = new CeilingRules();
+        resident.set(1800 * MIB);
+        long before = node.dataCeilingBytes(ceiling, 1700 * MIB, 1);
+        assertThat(before).isGreaterThan(1700 * MIB);
+
+        pool.set(200 * MIB);
+        resident.addAndGet(200 * MIB);
+        budget.socketsTake(40 * MIB);
+
+        assertThat(node.dataCeilingBytes(ceiling, 1700 * MIB, 1)).isEqualTo(before);
     }
 
     @ParameterizedTest

@@ -50,6 +50,38 @@ class ProcessLimitTest {
     }
 
     @Test
+    void givenAnEcsTask_whenOnlyAHiddenParentHasALimit_thenItIsFound() throws Exception {
+        write("proc/self/cgroup", "9:memory:/ecs/task/container");
+        write("sys/fs/cgroup/memory/memory.limit_in_bytes", 9223372036854771712L);
+        write(
+                "sys/fs/cgroup/memory/memory.stat",
+                "rss 4096\nhierarchical_memory_limit 536870912\nhierarchical_memsw_limit 1073741824");
+
+        assertThat(limit()).isEqualTo(GIB / 2);
+    }
+
+    @Test
+    void givenAUnitWithMemoryHigh_whenItIsBelowMemoryMax_thenItIsTheLimit() throws Exception {
+        write("proc/self/cgroup", "0::/system.slice/dunlin.service");
+        write("sys/fs/cgroup/system.slice/dunlin.service/memory.max", 4 * GIB);
+        write("sys/fs/cgroup/system.slice/dunlin.service/memory.high", 3 * GIB);
+        write("sys/fs/cgroup/system.slice/memory.high", "max");
+
+        assertThat(limit()).isEqualTo(3 * GIB);
+    }
+
+    @Test
+    void givenAPodThatWasResized_whenItsContainerRestarts_thenTheLowerLimitHolds()
+            throws Exception {
+        write("proc/self/cgroup", "0::/");
+        write("sys/fs/cgroup/memory.max", GIB);
+        assertThat(limit("-Ddunlin.memoryLimit=2048m")).isEqualTo(GIB);
+
+        write("sys/fs/cgroup/memory.max", 4 * GIB);
+        assertThat(limit("-Ddunlin.memoryLimit=2048m")).isEqualTo(2 * GIB);
+    }
+
+    @Test
     void givenNoGroupWithALimit_whenRead_thenItIsUnknown() throws Exception {
         assertThat(limit()).isEqualTo(ProcessLimit.UNKNOWN);
 

@@ -3,6 +3,7 @@ package dev.dunlin.backup.store;
 
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.base.file.AtomicFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -197,9 +198,7 @@ public final class DirectoryStore implements Store {
                 file.force(true);
                 naming.apply(unfinished, root.resolve(path));
                 for (Path changed : List.of(folder, root)) {
-                    try (var entries = FileChannel.open(changed)) {
-                        entries.force(true);
-                    }
+                    AtomicFile.syncDirectory(changed);
                 }
             }
 

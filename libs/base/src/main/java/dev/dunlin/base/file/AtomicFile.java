@@ -9,6 +9,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
+import java.util.Set;
 
 /// Replaces small files, at once or not at all. The new file is on disk when a method returns.
 public final class AtomicFile {
@@ -17,6 +18,10 @@ public final class AtomicFile {
 
     /// The umask may take permissions away.
     public static final String SHARED = "rw-rw-rw-";
+
+    /// EINVAL and EBADF, of which the JDK gives only the text.
+    private static final Set<String> UNSUPPORTED =
+            Set.of("Invalid argument", "Bad file descriptor");
 
     private AtomicFile() {}
 
@@ -56,10 +61,16 @@ public final class AtomicFile {
         }
     }
 
-    /// Makes changes of names in a directory durable.
+    /// Makes changes of names in a directory durable. A file system that cannot sync a directory at all is accepted, as it is by Redis.
     public static void syncDirectory(Path directory) throws IOException {
         try (var names = FileChannel.open(directory, StandardOpenOption.READ)) {
-            names.force(true);
+            try {
+                names.force(true);
+            } catch (IOException e) {
+                if (!UNSUPPORTED.contains(String.valueOf(e.getMessage()))) {
+                    throw e;
+                }
+            }
         }
     }
 }

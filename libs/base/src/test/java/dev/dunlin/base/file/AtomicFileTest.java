@@ -2,8 +2,10 @@
 package dev.dunlin.base.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.testkit.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +26,16 @@ class AtomicFileTest {
         return Files.setPosixFilePermissions(
                 Files.writeString(dir.resolve("file"), "old"),
                 PosixFilePermissions.fromString("rw-r-----"));
+    }
+
+    /// Linux answers EINVAL for this directory.
+    @Test
+    void givenAFileSystemThatCannotSyncDirectories_whenOneIsSynced_thenOnlyOtherErrorsFail() {
+        Needs.linux();
+        assertThatCode(() -> AtomicFile.syncDirectory(Path.of("/proc/self")))
+                .doesNotThrowAnyException();
+        assertThatThrownBy(() -> AtomicFile.syncDirectory(dir.resolve("missing")))
+                .isInstanceOf(IOException.class);
     }
 
     @Test

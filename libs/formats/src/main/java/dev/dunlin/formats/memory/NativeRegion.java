@@ -13,6 +13,7 @@ public final class NativeRegion implements AutoCloseable {
     private static final int MADV_HUGEPAGE = 14;
     private static final int MADV_NOHUGEPAGE = 15;
     private static final boolean MAC = System.getProperty("os.name", "").startsWith("Mac");
+    private static final int SMALL_PAGE_BYTES = 4096;
     private static final long MAP_FAILED = -1;
 
     private static final CLibrary.Function MMAP = CLibrary.function("mmap");
@@ -67,9 +68,15 @@ public final class NativeRegion implements AutoCloseable {
     }
 
     /// Says whether the system should use huge pages for what is touched next in a page-aligned range. Only Linux does; a refusal costs speed only.
+    /// They have 2 MiB only where pages have 4 KiB. Elsewhere they have 32 or 512 MiB, which no limit allows for, so they are never used.
     public void preferHugePages(long fromAddress, long rangeBytes, boolean huge) {
         if (!MAC) {
-            MADVISE.call(fromAddress, rangeBytes, huge ? MADV_HUGEPAGE : MADV_NOHUGEPAGE);
+            MADVISE.call(
+                    fromAddress,
+                    rangeBytes,
+                    huge && SYSTEM_PAGE_BYTES == SMALL_PAGE_BYTES
+                            ? MADV_HUGEPAGE
+                            : MADV_NOHUGEPAGE);
         }
     }
 

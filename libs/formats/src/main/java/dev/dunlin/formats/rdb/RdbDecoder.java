@@ -38,6 +38,10 @@ final class RdbDecoder {
     /// Keys and names stay on the Java heap, where a few copies must fit. Commands refuse longer ones too.
     private static final long NAME_BYTES_MAX = Runtime.getRuntime().maxMemory() / 5;
 
+    /// A node below 1 GiB had a heap of 256 MB up to version 1.2.0, and must still load the names that it stored. Loading needs one copy.
+    private static final long STORED_NAME_BYTES_MAX =
+            Math.min(50L << 20, Runtime.getRuntime().maxMemory() / 2);
+
     /// What the field names of a file's [HashTemplates] may take of the Java heap.
     static final long FILE_TEMPLATE_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
 
@@ -216,7 +220,7 @@ final class RdbDecoder {
                 }
                 int bytes = checkedBytes(readNumber(lead));
                 input.expect(bytes);
-                requireHeap(bytes);
+                requireHeap(0, bytes);
                 yield input.readBytes(bytes);
             }
         };
@@ -235,8 +239,10 @@ final class RdbDecoder {
         return bytes;
     }
 
-    private void requireHeap(int bytes) throws RdbFormatException {
-        if (bytes > NAME_BYTES_MAX) {
+    private void requireHeap(int packedBytes, int plainBytes) throws RdbFormatException {
+        int bytes = Math.max(packedBytes, plainBytes);
+        if (bytes > NAME_BYTES_MAX
+                && !(stored && (long) packedBytes + plainBytes <= STORED_NAME_BYTES_MAX)) {
             throw new RdbFormatException(
                     input.offset(),
                     "a key or name of " + bytes + " bytes needs a Java heap of five times that",
@@ -246,7 +252,7 @@ final class RdbDecoder {
 
     private byte[] readCompressed(int packedBytes, int bytes) throws IOException {
         input.expect(packedBytes);
-        requireHeap(Math.max(packedBytes, bytes));
+        requireHeap(packedBytes, bytes);
         byte[] packed = input.readBytes(packedBytes);
         byte[] plain = new byte[bytes];
         Lzf.Outcome outcome = Lzf.decompress(packed, 0, packedBytes, plain, 0, bytes);
