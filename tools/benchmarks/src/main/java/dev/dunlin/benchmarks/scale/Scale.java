@@ -375,17 +375,16 @@ public final class Scale implements Callable<Integer> {
         if (memory == null) {
             return deploy(run.variant(), podBytes(), List.of());
         }
-        // The chart refuses its usual maxmemory at small limits, and this one is replaced anyway.
-        List<String> values = List.of("memory.maxmemoryPercent=20");
-        Deployment deployment = deploy(run.variant(), memory.limitBytes(), values);
-        // Redis gets the same value.
+        // Redis gets the same value. The chart refuses its usual share at small limits.
+        long limitBytes = memory.limitBytes();
         var dunlin = new Variant(Server.DUNLIN, Durability.ASYNC, 1);
         long maxmemoryBytes =
                 fittingMaxmemoryBytes(
-                        deployment.dunlin()
-                                ? deployment
-                                : deploy(dunlin, memory.limitBytes(), values),
-                        parent);
+                        deploy(dunlin, limitBytes, List.of("memory.maxmemoryPercent=20")), parent);
+        // The chart sizes the buffers by this share.
+        List<String> share =
+                List.of("memory.maxmemoryPercent=" + 100 * maxmemoryBytes / limitBytes);
+        Deployment deployment = deploy(run.variant(), limitBytes, share);
         progress(run.deployment() + ": maxmemory is " + (maxmemoryBytes >> 20) + " MB");
         return deployment.with("maxmemory " + maxmemoryBytes);
     }
