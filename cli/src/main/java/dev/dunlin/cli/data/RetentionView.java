@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.data;
 
-import dev.dunlin.backup.retention.Hold;
-import dev.dunlin.backup.retention.HoldLedger;
-import dev.dunlin.backup.retention.RetentionPlan;
+import dev.dunlin.base.retention.Hold;
+import dev.dunlin.base.retention.HoldLedger;
+import dev.dunlin.base.retention.RetentionPlan;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.Table;
 import dev.dunlin.cli.output.Words;

@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.backup.configuration.ServerConfiguration;
-import dev.dunlin.backup.retention.Census;
-import dev.dunlin.backup.retention.ListedBackup;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.BlockInput;
 import dev.dunlin.backup.run.Parallel;
@@ -22,6 +20,8 @@ import dev.dunlin.base.cluster.KnownCopy;
 import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.config.StoredConfiguration;
+import dev.dunlin.base.retention.Census;
+import dev.dunlin.base.retention.ListedBackup;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.time.Instant;

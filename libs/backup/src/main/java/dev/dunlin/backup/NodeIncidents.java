@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup;
 
-import dev.dunlin.backup.retention.ClusterReport;
-import dev.dunlin.backup.retention.Incident;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Servers;
@@ -10,6 +8,8 @@ import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.ClusterNodesParser;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.RestartLoss;
+import dev.dunlin.base.retention.ClusterReport;
+import dev.dunlin.base.retention.Incident;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup;
 
-import dev.dunlin.backup.retention.ClusterReport;
-import dev.dunlin.backup.retention.HoldLedger;
-import dev.dunlin.backup.retention.ListedBackup;
-import dev.dunlin.backup.retention.Retention;
-import dev.dunlin.backup.retention.RetentionPlan;
-import dev.dunlin.backup.retention.RetentionRules;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.store.Store;
+import dev.dunlin.base.retention.ClusterReport;
+import dev.dunlin.base.retention.HoldLedger;
+import dev.dunlin.base.retention.ListedBackup;
+import dev.dunlin.base.retention.Retention;
+import dev.dunlin.base.retention.RetentionPlan;
+import dev.dunlin.base.retention.RetentionRules;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.backup.load.Input;
 import dev.dunlin.backup.load.Replay;
-import dev.dunlin.backup.retention.Census;
-import dev.dunlin.backup.retention.ListedBackup;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.BlockInput;
 import dev.dunlin.backup.run.Parallel;
@@ -15,6 +13,8 @@ import dev.dunlin.backup.store.Store;
 import dev.dunlin.base.Digests;
 import dev.dunlin.base.cluster.SlotOrigin;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.retention.Census;
+import dev.dunlin.base.retention.ListedBackup;
 import dev.dunlin.formats.rdb.RdbFormatException;
 import java.io.IOException;
 import java.io.InputStream;

@@ -5,12 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dunlin.backup.retention.ClusterReport;
-import dev.dunlin.backup.retention.Incident;
-import dev.dunlin.backup.retention.Retention;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.store.DirectoryStore;
 import dev.dunlin.base.Digests;
+import dev.dunlin.base.retention.ClusterReport;
+import dev.dunlin.base.retention.Incident;
+import dev.dunlin.base.retention.Retention;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.options;
 
-import dev.dunlin.backup.retention.Retention;
+import dev.dunlin.base.retention.Retention;
 import dev.dunlin.cli.base.CliException;
 import java.time.Duration;
 import java.util.Optional;

@@ -3,8 +3,8 @@ package dev.dunlin.backup.archive;
 
 import dev.dunlin.backup.Catalog;
 import dev.dunlin.backup.StoredBackup;
-import dev.dunlin.backup.retention.Retention;
 import dev.dunlin.backup.store.Store;
+import dev.dunlin.base.retention.Retention;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

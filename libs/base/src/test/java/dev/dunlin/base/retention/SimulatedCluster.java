@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.backup.retention;
+package dev.dunlin.base.retention;
 
-import dev.dunlin.backup.retention.Incident.Kind;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.retention.Incident.Kind;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.backup.retention;
+package dev.dunlin.base.retention;
 
-import dev.dunlin.backup.retention.Incident.Kind;
+import dev.dunlin.base.retention.Incident.Kind;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

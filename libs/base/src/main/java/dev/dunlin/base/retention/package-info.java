@@ -3,6 +3,6 @@
 ///
 /// Read first: [RetentionRules], [HoldRules].
 @NullMarked
-package dev.dunlin.backup.retention;
+package dev.dunlin.base.retention;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.backup.retention;
+package dev.dunlin.base.retention;
 
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.backup.retention;
+package dev.dunlin.base.retention;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.backup.retention.Incident.Kind;
-import dev.dunlin.backup.retention.ListedBackup.State;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.retention.Incident.Kind;
+import dev.dunlin.base.retention.ListedBackup.State;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

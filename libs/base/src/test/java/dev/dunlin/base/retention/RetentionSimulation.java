@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.backup.retention;
+package dev.dunlin.base.retention;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.backup.retention.Incident.Kind;
-import dev.dunlin.backup.retention.ListedBackup.State;
-import dev.dunlin.backup.retention.SimulatedCluster.Remembered;
+import dev.dunlin.base.retention.Incident.Kind;
+import dev.dunlin.base.retention.ListedBackup.State;
+import dev.dunlin.base.retention.SimulatedCluster.Remembered;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
