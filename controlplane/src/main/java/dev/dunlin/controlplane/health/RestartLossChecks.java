@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.RestartLoss;
 import dev.dunlin.controlplane.health.Finding.Check;
 import dev.dunlin.controlplane.health.Finding.Severity;
@@ -64,29 +65,36 @@ final class RestartLossChecks {
         Optional<Remedy> load = lost.source().map(copy -> load(lost.loss(), copy, false));
         if (!lost.absent().isEmpty()) {
             return Remedy.NONE.noting(
-                    "first start "
-                            + lost.absent().getFirst().name()
-                            + ", which may have the newest copy. If it is gone for good, run "
-                            + load.orElse(accept).line());
+                    Advice.of(
+                            "first start "
+                                    + lost.absent().getFirst().name()
+                                    + ", which may have the newest copy. If it is gone for good, run ",
+                            load.orElse(accept).command()));
         }
         if (standby) {
             return Remedy.clusterctl("standby status")
                     .noting(
-                            "the standby may have the newest copy; "
-                                    + load.map(other ->
-                                                    "if it has none, run " + other.line() + "; ")
-                                            .orElse("")
-                                    + "if you load the standby's keys or do without them, end this finding with "
-                                    + accept.line());
+                            Advice.of(
+                                    "the standby may have the newest copy; ",
+                                    load.map(other ->
+                                                    Advice.of(
+                                                            "if it has none, run ",
+                                                            other.command(),
+                                                            "; "))
+                                            .orElse(Advice.of()),
+                                    "if you load the standby's keys or do without them, end this finding with ",
+                                    accept.command()));
         }
         return load.map(command ->
                         command.noting(
-                                "this adds the missing keys, also those that were deleted since, and keeps all others; to do without them, run "
-                                        + accept.line()))
+                                Advice.of(
+                                        "this adds the missing keys, also those that were deleted since, and keeps all others; to do without them, run ",
+                                        accept.command())))
                 .orElse(
                         accept.noting(
-                                "this gives the lost writes up. The node knows of no backup that has them; if you have one, first run "
-                                        + restore(lost.loss(), "PLACE/NAME", false).line()));
+                                Advice.of(
+                                        "this gives the lost writes up. The node knows of no backup that has them; if you have one, first run ",
+                                        restore(lost.loss(), "PLACE/NAME", false).command())));
     }
 
     /// Only the operator knows which value is right, and a second load of all keys would bring back deleted ones.
@@ -96,12 +104,13 @@ final class RestartLossChecks {
                 .orElse(restore(lost.loss(), "PLACE/NAME", true))
                 .with("--match", "PATTERN", "--dry-run")
                 .noting(
-                        "the cluster now has every key of the copy, but "
-                                + lost.loss().keptKeys()
-                                + " of them kept their present values, which may lack lost updates."
-                                + " Without --dry-run, this takes the copy's values of the matching keys, and loses any later writes to them."
-                                + " When you have what you need, end this finding with "
-                                + accept.line());
+                        Advice.of(
+                                "the cluster now has every key of the copy, but "
+                                        + lost.loss().keptKeys()
+                                        + " of them kept their present values, which may lack lost updates."
+                                        + " Without --dry-run, this takes the copy's values of the matching keys, and loses any later writes to them."
+                                        + " When you have what you need, end this finding with ",
+                                accept.command()));
     }
 
     /// @param replace whether keys that exist get the copy's values

@@ -104,8 +104,8 @@ public record LostWrites(
                 -1);
     }
 
-    /// {@return the copy that loses least}
+    /// {@return the copy that loses least} A damaged one must be repaired first, which its own finding explains.
     public Optional<Copy> source() {
-        return copies.stream().findFirst();
+        return copies.stream().filter(copy -> !copy.isDamaged()).findFirst();
     }
 }

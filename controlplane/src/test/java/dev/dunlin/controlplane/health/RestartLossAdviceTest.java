@@ -140,6 +140,19 @@ class RestartLossAdviceTest {
     }
 
     @Test
+    void givenADamagedCopyThatIsNewerThanTheBackup_whenChecked_thenItIsNamedButNotAdvised() {
+        var copy =
+                new SetAsideCopy(
+                        "damaged-1", SetAsideCopy.DAMAGED, 101_000, 99_000, -1, 1, SlotSet.ALL);
+        info.put(SetAsideCopy.FIELD_PREFIX + 0, copy.toString());
+
+        Finding finding = finding(loss(false, BACKUP));
+
+        assertThat(finding.evidence()).contains("damaged-1");
+        assertThat(finding.remedy().line()).contains("restore /backups/");
+    }
+
+    @Test
     void givenACache_whenChecked_thenItIsOnlyANoteUnlessABackupHasTheKeys() {
         assertThat(finding(loss(true)).severity()).isEqualTo(Finding.Severity.INFO);
         assertThat(finding(loss(true, BACKUP)).severity()).isEqualTo(Finding.Severity.WARN);
