@@ -19,6 +19,7 @@ public final class HeapBudget {
     public static final int UNCHECKED_BYTES = 1 << 20;
 
     private static final long MAX_BYTES = Runtime.getRuntime().maxMemory();
+    private static final long USABLE_BYTES_MAX = MAX_BYTES / 3 * 2;
 
     private static volatile LongSupplier useBytesMax = () -> Long.MAX_VALUE;
 
@@ -42,7 +43,7 @@ public final class HeapBudget {
 
     /// {@return how much may be in use while a command runs}
     public static long usableBytes() {
-        return Math.min(MAX_BYTES / 3 * 2, useBytesMax.getAsLong());
+        return Math.min(USABLE_BYTES_MAX, useBytesMax.getAsLong());
     }
 
     /// {@return how much a command may still take without a collection; negative when too much is in use}
@@ -80,16 +81,21 @@ public final class HeapBudget {
         return MAX_BYTES / 8;
     }
 
-    /// Same as [#hasRoom(long)], if `reserveBytes` of the last third may be taken too.
+    /// Same as [#hasRoom(long)], if `reserveBytes` of the last third may be taken too. That is for a write which was already accepted, so
+    /// [#limitUse] does not hold for it.
     public static boolean hasRoom(long bytes, long reserveBytes) {
-        if (bytes < UNCHECKED_BYTES || bytes <= freeBytes() + reserveBytes) {
+        if (bytes < UNCHECKED_BYTES) {
             return true;
         }
-        if (bytes > usableBytes() + reserveBytes) {
+        long bytesMax = reserveBytes > 0 ? USABLE_BYTES_MAX + reserveBytes : usableBytes();
+        if (bytes <= bytesMax - usedBytes()) {
+            return true;
+        }
+        if (bytes > bytesMax) {
             return false;
         }
         collectGarbage();
-        return bytes <= freeBytes() + reserveBytes;
+        return bytes <= bytesMax - usedBytes();
     }
 
     /// Stops the process until all garbage is collected. The JVM then returns unused heap to the system.
