@@ -111,7 +111,7 @@ class_cache() {
 # A recording runs several nodes in one process. If it failed for a low limit of open files or of memory, no later start would have a
 # cache. An OOM kill may also end the whole container or unit. The node's launcher sets $memory_mib.
 can_record() {
-  [ "${memory_mib:-0}" -eq 0 ] || [ "$memory_mib" -ge 512 ] || return 1
+  [ "${memory_mib:-0}" -eq 0 ] || [ "$memory_mib" -ge 1024 ] || return 1
   # shellcheck disable=SC3045
   files_max=$(ulimit -Hn)
   [ "$files_max" = unlimited ] || [ "$files_max" -ge 1024 ]

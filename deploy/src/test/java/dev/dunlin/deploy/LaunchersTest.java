@@ -158,7 +158,7 @@ class LaunchersTest {
     @Test
     void givenTooLittleMemoryForARecording_whenANodeStarts_thenItStartsWithoutOne()
             throws Exception {
-        assertThat(shell.run("DUNLIN_MEMORY=256m " + START)).doesNotContain("AOTCache=");
+        assertThat(shell.run("DUNLIN_MEMORY=512m " + START)).doesNotContain("AOTCache=");
         assertThat(temp.resolve("recordings")).doesNotExist();
     }
 
