@@ -138,10 +138,18 @@ persistence:
 backup:
   # -- When to back up all data, as a cron schedule such as "0 2 * * *"; empty means never.
   schedule: ""
-  # -- How many of the newest backups stay. If this and `keepDays` are 0, all do.
+  # -- How many of the newest backups stay. If this and the next four values are 0, all do.
   keep: 7
   # -- Backups that are younger than so many days stay as well.
   keepDays: 0
+  # -- The last backup of each of so many days stays as well, in UTC.
+  keepDaily: 0
+  # -- The same for weeks, such as 4.
+  keepWeekly: 0
+  # -- The same for months, such as 6.
+  keepMonthly: 0
+  # -- For how many days the last backup from before a loss, a flush or a sharp drop stays. Use 0 for a cache that is flushed regularly.
+  holdDays: 30
   # -- Instead of `s3`: a PersistentVolumeClaim for the backups of this release alone.
   # -- With an archive it should be ReadWriteMany. Otherwise only pods on the archiver's machine can mount it.
   existingClaim: ""

@@ -27,6 +27,16 @@ automountServiceAccountToken: false
 {{- end }}
 {{- if $backup.schedule }}
 {{- $args := list (include "dunlin.backupPlace" .) (printf "--keep=%d" (dig "keep" 7 $backup | int)) (printf "--keep-days=%d" (int $backup.keepDays)) }}
+{{- range $flag, $count := dict "daily" $backup.keepDaily "weekly" $backup.keepWeekly "monthly" $backup.keepMonthly }}
+{{- if $count }}
+{{- $args = append $args (printf "--keep-%s=%d" $flag (int $count)) }}
+{{- end }}
+{{- end }}
+{{- /* The default is left out, because an image of 1.2.0 does not know the option. */}}
+{{- $hold := dig "holdDays" 30 $backup | int }}
+{{- if ne $hold 30 }}
+{{- $args = append $args (printf "--hold-days=%d" $hold) }}
+{{- end }}
 ---
 {{ include "dunlin.dataCronJob" (merge (dict "command" "backup" "args" $args "schedule" $backup.schedule) $store) }}
 {{- end }}

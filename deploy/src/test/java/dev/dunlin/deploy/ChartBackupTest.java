@@ -35,6 +35,27 @@ class ChartBackupTest {
     }
 
     @Test
+    void givenRetentionValues_whenRendered_thenOnlyThoseThatAreSetBecomeOptions() {
+        var helm =
+                Chart.helm("secure.yaml")
+                        .set("backup.schedule", "0 2 * * *")
+                        .set("backup.existingClaim", "safe");
+        assertThat(arguments(backupPod(helm.render())))
+                .filteredOn(argument -> argument.matches("--(keep|hold).*"))
+                .containsExactly("--keep=7", "--keep-days=0");
+
+        var chart =
+                helm.set("backup.keepDaily", "7")
+                        .set("backup.keepWeekly", "4")
+                        .set("backup.keepMonthly", "6")
+                        .set("backup.holdDays", "0")
+                        .render();
+
+        assertThat(arguments(backupPod(chart)))
+                .contains("--keep-daily=7", "--keep-weekly=4", "--keep-monthly=6", "--hold-days=0");
+    }
+
+    @Test
     void givenARestore_whenAnotherValueChanges_thenItIsTheSameJob() {
         var helm =
                 Chart.helm("default.yaml")

@@ -11,6 +11,7 @@ import dev.dunlin.base.Digests;
 import dev.dunlin.base.retention.ClusterReport;
 import dev.dunlin.base.retention.Incident;
 import dev.dunlin.base.retention.Retention;
+import dev.dunlin.testkit.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -193,6 +194,24 @@ class CatalogTest {
         assertThat(prune(1, at(2, Incident.Kind.FLUSH))).containsExactly(after);
 
         assertThat(notes).singleElement().asString().contains("retention.json is damaged");
+    }
+
+    @Test
+    void givenABackupOfRelease3d15536b_whenASmallerOneFollows_thenItIsHeldUntilItIsReleased()
+            throws IOException {
+        String old = "20270101T065753.927Z";
+        Path files = Checkout.path("cli/src/test/resources/release-3d15536b/backups").resolve(old);
+        Files.createDirectory(place.resolve(old));
+        for (String file : files.toFile().list()) {
+            Files.copy(files.resolve(file), place.resolve(old).resolve(file));
+        }
+        String smaller = add(600_000, false);
+        assertThat(prune(1)).isEmpty();
+
+        new Pruner(new DirectoryStore(place), new Progress(notes::add)).release(old);
+
+        add(600_001, false);
+        assertThat(prune(1)).containsExactly(smaller, old);
     }
 
     /// Later releases must read this text.

@@ -76,7 +76,7 @@ public final class AcceptLoss {
         return plan(
                         snapshot,
                         List.of(new Step.AcceptLoss(SlotChanges.member(node), true)),
-                        "no key is changed, but check no longer reports DATA_LOST, and backup --keep may delete the last backup with the lost writes")
+                        "no key is changed, but check no longer reports DATA_LOST, and backup --keep may delete the last backup with the lost writes when its hold ends")
                 .withWarnings(
                         losses.stream()
                                 .map(loss ->

@@ -144,6 +144,57 @@ class RetentionRulesTest {
         assertThat(days()).containsExactly(1, 7, 8, 9);
     }
 
+    /// Day 4 is a Monday.
+    @Test
+    void givenFewerWeeksThanAskedFor_whenBackupsRotate_thenTheOldestStaysUntilThereAreEnough() {
+        retention = new Retention(0, Duration.ZERO, 0, 3, 0, Duration.ZERO);
+        nights(1, 10, 1000);
+        assertThat(days()).containsExactly(1, 3, 10);
+
+        nights(11, 12, 1000);
+        assertThat(days()).containsExactly(3, 10, 12);
+    }
+
+    @Test
+    void givenADropBeyondTheLimit_whenItsBackupIsHeldForAnOutage_thenTheRefusalIsStillReported() {
+        for (int day = 1; day <= 5; day++) {
+            nights(day, day, 1_000_000 >> (2 * day));
+        }
+
+        RetentionPlan plan = run(backup(6, State.WHOLE, keys(1)), after(5, Kind.OUTAGE));
+
+        assertThat(plan.refused()).map(Hold::backup).containsExactly("5");
+    }
+
+    @Test
+    void givenAClockThatWasBehind_whenAPartialBackupFollows_thenTheLastWholeOneStays() {
+        nights(10, 10, 1000);
+        run(
+                new ListedBackup(
+                        "11",
+                        DAY_MS,
+                        10 * DAY_MS,
+                        State.WHOLE,
+                        "shop",
+                        keys(1000),
+                        Optional.empty()));
+
+        run(backup(12, State.PARTIAL, Census.NONE));
+
+        assertThat(days()).contains(11);
+    }
+
+    @Test
+    void givenAHeldBackup_whenTheStoreArchivesIt_thenItStaysHeld() {
+        nights(1, 1, 1000);
+        nights(2, 2, 1);
+        location.set(0, backup(1, State.ARCHIVED, Census.NONE));
+
+        nights(3, 4, 1);
+
+        assertThat(days()).containsExactly(1, 4);
+    }
+
     @Test
     void givenTwoCensuses_whenCompared_thenOnlyALossOfMoreThanHalfOfAnyPartIsADrop() {
         Census three = shards(shard("0-99", 500), shard("100-199", 500), shard("200-16383", 500));
