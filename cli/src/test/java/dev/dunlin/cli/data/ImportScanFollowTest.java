@@ -284,13 +284,33 @@ class ImportScanFollowTest {
             }
         }
         assertThat(importer.output())
-                .contains("PFDEBUG", "were swapped", "was flushed", "the connection to");
+                .contains("PFDEBUG", "were swapped", "no longer has", "the connection to");
         server.run("MULTI", "CLIENT KILL USER reader", "FLUSHALL", "EXEC");
 
         assertThat(importer.ending(4)).contains("with 0 of 5 keys").doesNotContain("can switch");
         assertThat(target.contents("*", true)).containsOnlyKeys("own");
         target.each("SELECT", "1");
         assertThat(target.contents("*", true)).containsOnlyKeys("kb", "kcount", "kd", "ke", "knew");
+    }
+
+    @Test
+    void givenALargeBusyKeyAndAFlushedCache_whenFollowed_thenNeitherIsCopiedInEachRound()
+            throws Exception {
+        TestServers server = open.add(TestServers.ofRedis(temp, 1, "--rdbcompression", "no"));
+        server.run(READER, "SETRANGE board 8000000 x", "SET idle 1");
+        Background importer = follow(server, "--database", 0);
+
+        importer.await(
+                "it names the key",
+                () -> {
+                    server.run("APPEND board x", "SELECT 1", "SET page 1", "FLUSHDB", "SELECT 0");
+                    return importer.output().contains("the large key \"board\" keeps changing");
+                });
+
+        assertThat(importer.stop())
+                .contains("s for \"board\"", "clients can switch now")
+                .doesNotContain("again");
+        assertThat(target.ask("STRLEN", "board")).isEqualTo(server.run("STRLEN board"));
     }
 
     @Test

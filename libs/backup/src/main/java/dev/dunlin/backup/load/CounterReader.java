@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import dev.dunlin.backup.follow.Counters;
 import dev.dunlin.backup.server.Link;
-import dev.dunlin.backup.server.ServerInfo;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -22,8 +22,8 @@ final class CounterReader {
 
     private final Map<String, Counters.Kind> kinds = new HashMap<>();
 
+    /// The databases are listed last. Otherwise a SWAPDB in between would count as seen, but a scan would skip the database that it has filled.
     Counters read(Link link) throws IOException {
-        ServerInfo info = link.info();
         Map<String, Counters.Calls> commands = new HashMap<>();
         if (link.attempt("INFO", "commandstats") instanceof String text) {
             for (Matcher row = CALLS.matcher(text); row.find(); ) {
@@ -32,7 +32,7 @@ final class CounterReader {
                         new Counters.Calls(Long.parseLong(row.group(2)), kind(link, row.group(1))));
             }
         }
-        return new Counters(info, commands);
+        return new Counters(link.info(), commands);
     }
 
     private Counters.Kind kind(Link link, String command) throws IOException {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import dev.dunlin.backup.follow.Mark;
+import dev.dunlin.backup.follow.RoundRules;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Servers;
@@ -21,24 +23,12 @@ final class FollowRules {
     private static final Duration REPEAT_PAUSE = Duration.ofMillis(250);
     private static final Duration REPEAT_PAUSE_MAX = Duration.ofSeconds(30);
     private static final Duration IN_SYNC_ROUND_MAX = Duration.ofSeconds(1);
-    private static final Duration REFRESH_PAUSE_MIN = Duration.ofSeconds(2);
 
-    /// So copying the silent keys takes at most 2% of the source's time.
-    private static final int REFRESH_PAUSE_FACTOR = 50;
+    /// After so many scans in a row, the user learns how to end them.
+    private static final int SCANS_BEFORE_ADVICE = 3;
 
-    /// One copy of all silent keys of a shard.
-    ///
-    /// @param listed how many there were afterwards
-    record Refresh(long listed, Duration time) {
-        static final Refresh NONE = new Refresh(0, Duration.ZERO);
-    }
-
-    /// A primary at one moment.
-    ///
-    /// @param epoch its config epoch, which changes when it gets slots; empty without a cluster
-    /// @param announcedBefore at most how many announcements it had made when the counters were read
-    /// @param announcedAfter at least how many
-    record Mark(Counters counters, String epoch, long announcedBefore, long announcedAfter) {}
+    private static final String END_SCANS =
+            "stop what causes them until the switch, such as a job that flushes or swaps databases; or stop all writers, and import with --scan --flush";
 
     /// How the copy keeps up with the source's writers.
     enum Pace {
@@ -70,39 +60,19 @@ final class FollowRules {
         ScanRules.requireScannable(shard.address().toString(), info);
     }
 
-    /// {@return why keys may have changed between these moments without an announcement}
-    static Optional<String> gap(Mark before, Mark after) {
-        if (!after.epoch.equals(before.epoch)) {
-            return Optional.of("its config epoch has changed");
-        }
-        if (after.counters.calls("pfdebug") > before.counters.calls("pfdebug")) {
-            return Optional.of("PFDEBUG may have changed the encoding of a key");
-        }
-        if (!maySwap(after) || after.counters.commands().isEmpty()) {
-            return Optional.empty();
-        }
-        if (!ScanRules.countsCalls(before.counters, after.counters)) {
-            return Optional.of("its statistics were reset, which could hide a SWAPDB");
-        }
-        return after.counters.calls("swapdb") == before.counters.calls("swapdb")
-                ? Optional.empty()
-                : Optional.of("databases were swapped");
-    }
-
-    private static boolean maySwap(Mark mark) {
-        return mark.counters.info().number("cluster_enabled") == 0;
+    /// {@return whether the source had no writers between the round before and this one} A scan takes too long to tell.
+    static Verdict verdict(RoundRules.Round round) {
+        return round.scanned() ? Verdict.INEXACT : verdict(round.before(), round.after());
     }
 
     /// {@return whether a copy is exact that has all changes up to the first moment} That takes a source without writers up to the second.
     static Verdict verdict(Mark before, Mark after) {
-        long announced = after.announcedBefore - before.announcedAfter;
-        if (announced > Math.max(0, after.counters.removals() - before.counters.removals())) {
+        long announced = after.announcedBefore() - before.announcedAfter();
+        if (announced > Math.max(0, after.counters().removals() - before.counters().removals())) {
             return Verdict.INEXACT;
         }
-        Verdict counted = ScanRules.verdict(before.counters, after.counters);
-        return counted == Verdict.EXACT && maySwap(after) && after.counters.commands().isEmpty()
-                ? Verdict.UNKNOWN
-                : counted;
+        Verdict counted = ScanRules.verdict(before.counters(), after.counters());
+        return counted == Verdict.EXACT && after.hidesSwaps() ? Verdict.UNKNOWN : counted;
     }
 
     /// Throws if the shards that take the place of others have less than half of their keys. A scan would then delete what may be the
@@ -186,18 +156,22 @@ final class FollowRules {
         return previous.isZero() || round.compareTo(previous) < 0 ? Pace.CATCHING_UP : Pace.BEHIND;
     }
 
-    /// {@return whether to copy the silent keys now} That measures how long it takes, drops the names of deleted ones, and lets a
-    /// comparison find them equal.
-    static boolean refreshesSilentKeys(long listed, Refresh last, Duration since) {
-        return listed > 2 * last.listed
-                || (since.compareTo(REFRESH_PAUSE_MIN) >= 0
-                        && since.compareTo(last.time.multipliedBy(REFRESH_PAUSE_FACTOR)) >= 0);
+    /// {@return a warning, if one is due after so many scans without a usual round in between} Throws if there have been too many.
+    static Optional<String> afterScans(int inARow) throws BackupException {
+        String what =
+                "the source had to be scanned " + inARow + " times in a row, for the reasons above";
+        if (inARow >= REPEATS_MAX) {
+            throw new BackupException(BackupException.Kind.PRECONDITION, what, END_SCANS);
+        }
+        return inARow == SCANS_BEFORE_ADVICE
+                ? Optional.of("warning: " + what + ", so the import cannot catch up; " + END_SCANS)
+                : Optional.empty();
     }
 
     /// {@return how long writers would have to pause} The present round ends, and two more follow.
     ///
     /// @param waits before these rounds, together
-    static Duration expectedPause(Duration round, Duration silentKeys, Duration waits) {
-        return round.multipliedBy(2).plus(waits).plus(silentKeys);
+    static Duration expectedPause(Duration round, Duration costlyKeys, Duration waits) {
+        return round.multipliedBy(2).plus(waits).plus(costlyKeys);
     }
 }

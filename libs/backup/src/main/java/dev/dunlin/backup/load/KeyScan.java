@@ -3,12 +3,12 @@ package dev.dunlin.backup.load;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.backup.follow.Counters;
 import dev.dunlin.backup.log.CommandText;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Link;
-import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.source.BudgetedLink;
 import dev.dunlin.backup.source.PartSize;
 import dev.dunlin.backup.source.ReadBudgetRules;
@@ -17,10 +17,9 @@ import dev.dunlin.formats.rdb.PayloadFile;
 import dev.dunlin.formats.rdb.RdbFormatException;
 import dev.dunlin.formats.rdb.RdbRecord;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.stream.LongStream;
 
 /// Reads the keys of one server, with SCAN and DUMP.
@@ -77,19 +76,12 @@ final class KeyScan {
         this.unsized = PartSize.ofValues(source.rules());
     }
 
-    /// {@return the databases to read} Some services list none.
-    static SortedSet<Integer> databases(ServerInfo info) {
-        var databases = new TreeSet<>(info.databases().keySet());
-        databases.add(0);
-        return databases;
-    }
-
     /// Writes all functions and keys into a file, and counts the keys in the present phase. {@return the [#functions]}
-    byte[] dumpAll(ServerInfo info, PayloadFile file, Progress progress) throws IOException {
+    byte[] dumpAll(Counters server, PayloadFile file, Progress progress) throws IOException {
         byte[] functions = functions();
         if (functions.length > 0) {
             file.functions(functions);
-        } else if (ScanRules.hasFunctions(info)) {
+        } else if (ScanRules.hasFunctions(server.info())) {
             progress.note(
                     "warning: "
                             + link.address()
@@ -97,7 +89,7 @@ final class KeyScan {
                             + " load them with clusterctl function set FILE");
         }
         Progress.Phase phase = progress.phase();
-        for (int database : databases(info)) {
+        for (int database : server.databases()) {
             forEachBatch(
                     database,
                     keys -> {
@@ -108,6 +100,11 @@ final class KeyScan {
                     });
         }
         return functions;
+    }
+
+    /// {@return how long the server has worked for this scan since the last call}
+    Duration takeBusyTime() throws IOException {
+        return source.takeBusyTime();
     }
 
     /// {@return the reply to FUNCTION DUMP; empty if the server refuses it}

@@ -1,16 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import dev.dunlin.backup.follow.CostlyKeyRules.LargeKey;
+import dev.dunlin.backup.follow.KeySet;
+import dev.dunlin.backup.follow.RoundRules.Scope;
 import dev.dunlin.backup.load.FollowRules.Pace;
 import dev.dunlin.backup.load.ShardFollower.Round;
+import dev.dunlin.backup.log.CommandText;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.source.ReadBudgetRules;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// The steps of an import that scans a source, and copies changed keys again until the switch (ADR 107).
@@ -22,6 +30,10 @@ final class ScanFollow {
     /// So long, the source must have no write at the end. A slower writer is not noticed.
     private static final Duration QUIET_TIME = Duration.ofSeconds(1);
 
+    /// So many large keys get a line of their own.
+    private static final int NAMED_KEYS_MAX = 5;
+
+    private final Set<String> namedKeys = new HashSet<>();
     private final ShardFollowers shards;
     private final KeySet copied;
     private final Load load;
@@ -74,23 +86,29 @@ final class ScanFollow {
     private void keepUp(Cutover end) throws IOException {
         Pace told = Pace.CATCHING_UP;
         Duration previous = Duration.ZERO;
+        Duration quiet;
         long writtenNs = System.nanoTime();
+        int scans = 0;
         boolean allowed = false;
         do {
             if (told == Pace.CATCHING_UP) {
                 progress.begin("catching up", backlog());
                 progress.detail(backlog() + " changed keys to copy");
             }
-            List<Round> rounds = round(false);
+            long beganNs = System.nanoTime();
+            List<Round> rounds = round(Scope.USUAL);
             load.requireKept(pass);
             if (worst(rounds) == Verdict.INEXACT) {
                 writtenNs = System.nanoTime();
             }
+            quiet = since(writtenNs);
             if (rounds.stream().anyMatch(Round::scanned)) {
+                FollowRules.afterScans(++scans).ifPresent(progress::note);
                 told = Pace.CATCHING_UP;
                 previous = Duration.ZERO;
                 continue;
             }
+            scans = 0;
             Duration time = longest(rounds.stream().map(Round::time));
             Pace pace = FollowRules.pace(previous, time);
             previous = time;
@@ -98,27 +116,62 @@ final class ScanFollow {
                 told = pace;
                 allowed = true;
                 end.allow();
-                progress.begin("following", 0);
-                progress.note(
-                        (pace == Pace.IN_SYNC
-                                        ? "in sync"
-                                        : "the backlog does not shrink, because keys change as fast as they are copied")
-                                + "; "
-                                + expectedPause(time)
-                                + "; to switch, stop the writers of the source, then press Ctrl-C or send SIGTERM");
+                offerSwitch(pace, rounds);
             }
             if (told != Pace.CATCHING_UP) {
-                progress.detail(
-                        "backlog "
-                                + backlog()
-                                + " keys; "
-                                + expectedPause(time)
-                                + "; last write "
-                                + since(writtenNs).toSeconds()
-                                + " s ago");
-                Parallel.pause(ROUND_PERIOD);
+                report(rounds, quiet);
+                rest(rounds, since(beganNs), end);
             }
-        } while (!allowed || !end.isDue(since(writtenNs)));
+        } while (!allowed || !end.isDue(quiet));
+    }
+
+    private void offerSwitch(Pace pace, List<Round> rounds) {
+        progress.begin("following", 0);
+        progress.note(
+                (pace == Pace.IN_SYNC
+                                ? "in sync"
+                                : "the backlog does not shrink, because keys change as fast as they are copied")
+                        + "; "
+                        + expectedPause(rounds)
+                        + "; to switch, stop the writers of the source, then press Ctrl-C or send SIGTERM");
+    }
+
+    private void report(List<Round> rounds, Duration quiet) {
+        String pause = expectedPause(rounds);
+        Optional<LargeKey> largest =
+                rounds.stream()
+                        .flatMap(round -> round.deferred().largeKeys().stream())
+                        .max(Comparator.comparing(LargeKey::time));
+        if (largest.isPresent()) {
+            LargeKey key = largest.orElseThrow();
+            String name = CommandText.shown(KeyScan.bytes(key.name()));
+            pause += ", of which " + seconds(key.time()) + " for " + name;
+            if (namedKeys.size() < NAMED_KEYS_MAX && namedKeys.add(name)) {
+                progress.note(
+                        "the large key "
+                                + name
+                                + " keeps changing, so it is copied only rarely until the switch; "
+                                + pause);
+            }
+        }
+        progress.detail(
+                "backlog "
+                        + backlog()
+                        + " keys; "
+                        + pause
+                        + "; last write "
+                        + quiet.toSeconds()
+                        + " s ago");
+    }
+
+    /// Waits until the busiest primary has had its share of the time, or the user asks for the switch.
+    private static void rest(List<Round> rounds, Duration elapsed, Cutover end) throws IOException {
+        Duration busy = Collections.max(rounds.stream().map(Round::sourceTime).toList());
+        Duration rest = ReadBudgetRules.restAfterRound(busy, elapsed);
+        long beganNs = System.nanoTime();
+        do {
+            Parallel.pause(ROUND_PERIOD);
+        } while (since(beganNs).compareTo(rest) < 0 && !end.isDue(Duration.ZERO));
     }
 
     /// Copies the rest, and then looks for writes since its beginning. A signal may come from anywhere, so it does not prove that the
@@ -127,7 +180,7 @@ final class ScanFollow {
         progress.begin("copying the last changes", 0);
         List<LoadedLibraries> libraries = firstLibraries;
         while (true) {
-            round(true);
+            round(Scope.LAST);
             Optional<List<byte[]>> functions = shards.each(ShardFollower::functions);
             Optional<List<Round>> last = Optional.empty();
             if (functions.isPresent()) {
@@ -135,7 +188,7 @@ final class ScanFollow {
                 replaceLibraries(libraries, now);
                 libraries = now;
                 Parallel.pause(QUIET_TIME);
-                last = shards.each(shard -> shard.round(pass, copied, false));
+                last = shards.each(shard -> shard.round(pass, copied, Scope.CONFIRMING));
             }
             if (!shards.renew() && last.isPresent()) {
                 return worst(last.orElseThrow());
@@ -144,9 +197,9 @@ final class ScanFollow {
     }
 
     /// {@return a round of each shard, during which the source has kept its primaries and slots}
-    private List<Round> round(boolean all) throws IOException {
+    private List<Round> round(Scope scope) throws IOException {
         while (true) {
-            Optional<List<Round>> rounds = shards.each(shard -> shard.round(pass, copied, all));
+            Optional<List<Round>> rounds = shards.each(shard -> shard.round(pass, copied, scope));
             if (!shards.renew() && rounds.isPresent()) {
                 return rounds.orElseThrow();
             }
@@ -178,13 +231,17 @@ final class ScanFollow {
         return shards.all().stream().mapToLong(ShardFollower::backlog).sum();
     }
 
-    private String expectedPause(Duration round) {
-        Duration pause =
-                FollowRules.expectedPause(
-                        round,
-                        longest(shards.all().stream().map(ShardFollower::silentKeysTime)),
-                        ROUND_PERIOD.plus(QUIET_TIME));
-        return String.format(Locale.ROOT, "expected pause %.1f s", pause.toMillis() / 1000.0);
+    private static String expectedPause(List<Round> rounds) {
+        return "expected pause "
+                + seconds(
+                        FollowRules.expectedPause(
+                                longest(rounds.stream().map(Round::time)),
+                                longest(rounds.stream().map(round -> round.deferred().time())),
+                                ROUND_PERIOD.plus(QUIET_TIME)));
+    }
+
+    private static String seconds(Duration time) {
+        return String.format(Locale.ROOT, "%.1f s", time.toMillis() / 1000.0);
     }
 
     /// {@return how long all shards take for these times, of which some pass at once}

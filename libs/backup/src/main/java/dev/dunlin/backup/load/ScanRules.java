@@ -3,6 +3,7 @@ package dev.dunlin.backup.load;
 
 import static java.util.stream.Collectors.toSet;
 
+import dev.dunlin.backup.follow.Counters;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.ServerInfo;
 import java.util.Set;
@@ -57,20 +58,13 @@ final class ScanRules {
                         .filter(calls -> calls.getValue().count() != before.calls(calls.getKey()))
                         .map(calls -> calls.getValue().kind())
                         .collect(toSet());
-        if (!countsCalls(before, after)) {
+        if (!after.countsCallsSince(before)) {
             return Verdict.UNKNOWN;
         }
         if (called.contains(Counters.Kind.WRITE)) {
             return Verdict.INEXACT;
         }
         return called.contains(Counters.Kind.UNKNOWN) ? Verdict.UNKNOWN : Verdict.EXACT;
-    }
-
-    /// {@return whether the server has counted its commands between these moments, without a reset} Reading them calls INFO.
-    static boolean countsCalls(Counters before, Counters after) {
-        return after.calls("info") > before.calls("info")
-                && before.commands().keySet().stream()
-                        .allMatch(name -> after.calls(name) >= before.calls(name));
     }
 
     /// {@return what the user is told at the end of a scan}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import dev.dunlin.backup.follow.KeySet;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Shard;
@@ -14,6 +15,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntPredicate;
 
 /// The copies that the target has of one source shard's keys. It deletes only keys that this import has written. Databases have the
 /// source's numbers.
@@ -31,7 +34,7 @@ final class ShardCopy implements Closeable {
 
     private final Pass pass;
     private final KeySet copied;
-    private final Path scratch;
+    private final Replay.Watcher watcher;
     private final PayloadSpool batch;
     private final Pipelines out;
     private final Replay replay;
@@ -39,15 +42,13 @@ final class ShardCopy implements Closeable {
     /// Those of the present batch.
     private final Set<Key> written = new HashSet<>();
 
-    private SilentKeys silent;
-
     /// @param copied all keys that the import has written, of all shards
-    ShardCopy(Pass pass, Shard shard, KeySet copied, Path scratch) throws IOException {
+    ShardCopy(Pass pass, Shard shard, KeySet copied, Path scratch, Replay.Watcher watcher)
+            throws IOException {
         this.pass = pass;
         this.copied = copied;
-        this.scratch = scratch;
+        this.watcher = watcher;
         this.batch = new PayloadSpool(shard, scratch);
-        this.silent = new SilentKeys(scratch);
         this.out = new Pipelines(pass.target());
         this.replay =
                 new Replay(
@@ -62,20 +63,7 @@ final class ShardCopy implements Closeable {
 
     private void remember(RdbRecord.Entry entry) throws IOException {
         copied.add(entry.db(), entry.key());
-        if (FollowRules.changesSilently(entry.value())) {
-            silent.add(entry.key());
-        }
-    }
-
-    long silentKeys() {
-        return silent.size();
-    }
-
-    /// {@return the list so far, which the caller closes} The keys that are copied from now on make a new one.
-    SilentKeys takeSilentKeys() throws IOException {
-        SilentKeys taken = silent;
-        silent = new SilentKeys(scratch);
-        return taken;
+        watcher.writing(entry);
     }
 
     /// Writes the result of the first scan.
@@ -103,24 +91,35 @@ final class ShardCopy implements Closeable {
     }
 
     /// How many copies the target has, and how many of their keys the source no longer has.
-    record Swept(long copies, long vanished) {}
+    ///
+    /// @param databases those that have other copies
+    record Swept(long copies, long vanished, Set<Integer> databases) {}
 
     Swept countVanished(KeyScan source) throws IOException {
-        return sweep(new Sweep(source, false));
+        return sweep(new Sweep(source, false), _ -> true);
     }
 
-    Swept deleteVanished(KeyScan source) throws IOException {
-        return sweep(new Sweep(source, true));
+    Swept deleteVanished(KeyScan source, IntPredicate databases) throws IOException {
+        return sweep(new Sweep(source, true), databases);
     }
 
-    private Swept sweep(Sweep sweep) throws IOException {
+    private Swept sweep(Sweep sweep, IntPredicate databases) throws IOException {
+        IntPredicate chosen =
+                ofTarget ->
+                        pass.database(ofSource(ofTarget)) == ofTarget
+                                && databases.test(ofSource(ofTarget));
         for (Shard shard : pass.target().shards()) {
             if (shard.slots().intersects(batch.slots())) {
-                pass.target().forEachKey(shard, sweep);
+                pass.target().forEachKey(shard, chosen, sweep);
             }
         }
         sweep.finish();
-        return new Swept(sweep.copies, sweep.vanished);
+        return new Swept(sweep.copies, sweep.vanished, sweep.remaining);
+    }
+
+    private int ofSource(int ofTarget) {
+        Integer only = pass.options().database();
+        return only == null ? ofTarget : only;
     }
 
     private boolean isCopy(int database, byte[] key) throws IOException {
@@ -158,15 +157,15 @@ final class ShardCopy implements Closeable {
 
     @Override
     public void close() throws IOException {
-        try (batch;
-                out) {
-            silent.close();
+        try (batch) {
+            out.close();
         }
     }
 
     private final class Sweep implements Target.KeyVisitor {
         private final KeyScan source;
         private final List<byte[]> keys = new ArrayList<>();
+        private final Set<Integer> remaining = new TreeSet<>();
         private final boolean deletes;
         private int database;
         private long copies;
@@ -179,9 +178,8 @@ final class ShardCopy implements Closeable {
 
         @Override
         public void visit(int ofTarget, byte[] key) throws IOException {
-            Integer only = pass.options().database();
-            int ofSource = only == null ? ofTarget : only;
-            if (pass.database(ofSource) != ofTarget || !isCopy(ofSource, key)) {
+            int ofSource = ofSource(ofTarget);
+            if (!isCopy(ofSource, key)) {
                 return;
             }
             if (ofSource != database || keys.size() == KeyScan.BATCH_KEYS_MAX) {
@@ -196,6 +194,9 @@ final class ShardCopy implements Closeable {
                 List<byte[]> missing = source.missing(database, keys);
                 copies += keys.size();
                 vanished += missing.size();
+                if (missing.size() < keys.size()) {
+                    remaining.add(database);
+                }
                 if (deletes) {
                     delete(database, missing);
                 }

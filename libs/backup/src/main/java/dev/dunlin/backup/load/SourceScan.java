@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import dev.dunlin.backup.follow.Counters;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
@@ -65,8 +66,8 @@ record SourceScan(List<PayloadSpool> inputs, Verdict verdict, String server) {
             throws IOException {
         // The server may have closed an idle connection.
         try (Link link = part.link.isAlive() ? part.link : source.connect(part.shard.address())) {
-            return part.spool.fill(rdb ->
-                    new KeyScan(budget.limit(link)).dumpAll(part.before.info(), rdb, progress));
+            return part.spool.fill(
+                    rdb -> new KeyScan(budget.limit(link)).dumpAll(part.before, rdb, progress));
         }
     }
 }

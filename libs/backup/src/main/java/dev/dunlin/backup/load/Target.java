@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -229,8 +230,16 @@ final class Target {
 
     /// Scans the keys of a shard's own slots, in all databases. Only the slots that are loaded count.
     void forEachKey(Shard shard, KeyVisitor visitor) throws IOException {
+        forEachKey(shard, _ -> true, visitor);
+    }
+
+    /// Same, in some databases.
+    void forEachKey(Shard shard, IntPredicate databases, KeyVisitor visitor) throws IOException {
         try (Link link = connect(shard)) {
             for (int database : link.info().databases().keySet()) {
+                if (!databases.test(database)) {
+                    continue;
+                }
                 link.call("SELECT", database);
                 Object cursor = "0";
                 do {

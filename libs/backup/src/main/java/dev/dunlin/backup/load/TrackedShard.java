@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
-import dev.dunlin.backup.load.FollowRules.Mark;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.dunlin.backup.follow.Backlog;
+import dev.dunlin.backup.follow.Counters;
+import dev.dunlin.backup.follow.NameSet;
+import dev.dunlin.backup.follow.RoundRules;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.backup.server.Link;
@@ -17,7 +22,7 @@ import java.nio.file.Path;
 /// The connections to one primary of a source: one announces its changes, and one reads. It is of no use once the first has broken.
 ///
 /// Thread: one at a time.
-final class TrackedShard implements Closeable {
+final class TrackedShard implements RoundRules.Source, Closeable {
     private final Servers source;
     private final ReadBudget budget;
     private final Shard shard;
@@ -34,10 +39,7 @@ final class TrackedShard implements Closeable {
         this.budget = budget;
         this.shard = shard;
         try {
-            backlog =
-                    new Backlog(
-                            shard.slots(),
-                            open.add(new KeyQueue(scratch, KeyQueue.FILE_BYTES_MAX)));
+            backlog = open.add(new Backlog(shard.slots(), NameSet.Storage.in(scratch)));
             Link announcing = open.add(source.connect(shard.address()));
             FollowRules.requirePrimary(shard, announcing.info());
             tracking = open.add(Tracking.start(announcing, backlog, progress));
@@ -61,10 +63,8 @@ final class TrackedShard implements Closeable {
         return keys;
     }
 
-    /// {@return the primary's state} The backlog then has all changes from before the call.
-    Mark mark() throws IOException {
-        tracking.drain();
-        long before = backlog.announcements();
+    @Override
+    public Counters counters() throws IOException {
         // The server may have closed an idle connection.
         if (!link.isAlive()) {
             link = source.connect(shard.address());
@@ -72,18 +72,26 @@ final class TrackedShard implements Closeable {
         }
         Counters now = counters.read(link);
         FollowRules.requirePrimary(shard, now.info());
-        String epoch = now.info().number("cluster_enabled") == 0 ? "" : epoch();
-        tracking.drain();
-        return new Mark(now, epoch, before, backlog.announcements());
+        return now;
     }
 
-    private String epoch() throws IOException {
+    @Override
+    public String epoch() throws IOException {
         return Info.parse(link.call("CLUSTER", "INFO").toString())
                 .getOrDefault("cluster_my_epoch", "");
     }
 
-    /// Returns when the backlog has all changes from before the call.
-    void drain() throws IOException {
+    @Override
+    public void scan(int database, RoundRules.Pages pages) throws IOException {
+        keys.forEachBatch(
+                database,
+                names ->
+                        pages.accept(
+                                names.stream().map(name -> new String(name, ISO_8859_1)).toList()));
+    }
+
+    @Override
+    public void drain() throws IOException {
         tracking.drain();
     }
 

@@ -4,7 +4,7 @@ package dev.dunlin.backup.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dunlin.backup.load.FollowRules.Mark;
+import dev.dunlin.backup.follow.Mark;
 import dev.dunlin.backup.load.FollowRules.Pace;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.ServerInfo;
@@ -79,11 +79,20 @@ class FollowRulesTest {
     void givenTwoMarks_whenKeysMayHaveChangedUnannounced_thenThereIsAGap(
             String epochBefore, String epochAfter, String commands, String gap) {
         assertThat(
-                        FollowRules.gap(
-                                        mark(epochBefore, 0, 0, 0, "swapdb info"),
-                                        mark(epochAfter, 0, 0, 0, commands))
+                        mark(epochAfter, 0, 0, 0, commands)
+                                .gapSince(mark(epochBefore, 0, 0, 0, "swapdb info"))
                                 .orElse("none"))
                 .contains(gap);
+    }
+
+    @Test
+    void givenStatisticsThatVanishForAMoment_whenASwapCouldHideInThat_thenThereIsAGap() {
+        Mark shown = mark("", 0, 0, 0, "info");
+        Mark hidden = mark("", 0, 0, 0, null);
+
+        assertThat(hidden.gapSince(shown)).isPresent();
+        assertThat(shown.gapSince(hidden)).isPresent();
+        assertThat(hidden.gapSince(hidden)).isEmpty();
     }
 
     @Test
@@ -146,20 +155,12 @@ class FollowRulesTest {
                 .isEqualTo(pace);
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "10, 1, 1, false",
-        "10, 1, 2, true",
-        "10, 1000, 49, false",
-        "10, 1000, 50, true",
-        "21, 1000, 0, true"
-    })
-    void givenTenSilentKeys_whenCopyingThemIsSlow_thenItIsRareUnlessTheyHaveDoubled(
-            int listed, int tookMs, int sinceSeconds, boolean refreshes) {
-        var last = new FollowRules.Refresh(10, Duration.ofMillis(tookMs));
-
-        assertThat(FollowRules.refreshesSilentKeys(listed, last, Duration.ofSeconds(sinceSeconds)))
-                .isEqualTo(refreshes);
+    @Test
+    void givenScansInARow_whenTheyDoNotEnd_thenAdviceComesEarlyAndTheImportGivesUp()
+            throws Exception {
+        assertThat(FollowRules.afterScans(2)).isEmpty();
+        assertThat(FollowRules.afterScans(3).orElseThrow()).contains("flushes or swaps");
+        assertThatThrownBy(() -> FollowRules.afterScans(20)).hasMessageContaining("20 times");
     }
 
     /// The servers of the tests have no modules. RedisBloom 8.8 does not announce CMS.INCRBY.

@@ -4,6 +4,7 @@ package dev.dunlin.backup.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.backup.follow.Counters;
 import dev.dunlin.backup.server.ServerInfo;
 import java.util.HashMap;
 import java.util.Map;

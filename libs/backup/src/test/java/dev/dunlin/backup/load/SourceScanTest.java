@@ -3,9 +3,11 @@ package dev.dunlin.backup.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.backup.follow.Counters;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.backup.server.FakeServer;
+import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.source.ReadBudget;
 import dev.dunlin.base.cluster.Slot;
@@ -15,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +51,32 @@ class SourceScanTest {
 
             assertThat(tokenExpired).isTrue();
             assertThat(scan.inputs()).hasSize(SHARDS);
+        }
+    }
+
+    @Test
+    void givenASwapBetweenTwoRequests_whenCountersAreRead_thenTheDatabasesAreNoOlderThanTheCalls()
+            throws IOException {
+        var swaps = new AtomicInteger();
+        try (var server =
+                        new FakeServer(
+                                null,
+                                command ->
+                                        command.getFirst().equals("INFO")
+                                                ? bulk(
+                                                        "db%1$d:keys=1,\r\ncmdstat_swapdb:calls=%1$d,\r\n"
+                                                                .formatted(swaps.incrementAndGet()))
+                                                : "+OK\r\n");
+                var source =
+                        new Servers(
+                                List.of(server.address().toString()),
+                                new NodeLogin("", "token", null, null),
+                                Duration.ZERO);
+                Link link = source.connect(server.address())) {
+            Counters counters = new CounterReader().read(link);
+
+            assertThat(counters.databases().getLast())
+                    .isGreaterThan((int) counters.calls("swapdb"));
         }
     }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.backup.load;
+package dev.dunlin.backup.follow;
 
 import dev.dunlin.backup.run.ScratchFile;
 import java.io.Closeable;
@@ -15,7 +15,7 @@ import java.security.SecureRandom;
 /// The file is an array of buckets, and the low bits of a hash choose one. It doubles when a bucket is full.
 ///
 /// Thread: any.
-final class KeySet implements Closeable {
+public final class KeySet implements Closeable {
     private static final int BUCKET_BYTES = 1024;
     private static final long FREE = 0;
 
@@ -25,7 +25,7 @@ final class KeySet implements Closeable {
     private final ByteBuffer bucket = ByteBuffer.allocate(BUCKET_BYTES);
     private long buckets = 1;
 
-    KeySet(Path scratch) throws IOException {
+    public KeySet(Path scratch) throws IOException {
         try {
             digest = MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
@@ -36,7 +36,7 @@ final class KeySet implements Closeable {
     }
 
     /// {@return whether the key is new}
-    synchronized boolean add(int database, byte[] key) throws IOException {
+    public synchronized boolean add(int database, byte[] key) throws IOException {
         long hash = hash(database, key);
         while (true) {
             long index = read(hash);
@@ -52,13 +52,13 @@ final class KeySet implements Closeable {
         }
     }
 
-    synchronized boolean contains(int database, byte[] key) throws IOException {
+    public synchronized boolean contains(int database, byte[] key) throws IOException {
         long hash = hash(database, key);
         read(hash);
         return find(hash) >= 0;
     }
 
-    synchronized void remove(int database, byte[] key) throws IOException {
+    public synchronized void remove(int database, byte[] key) throws IOException {
         long hash = hash(database, key);
         long index = read(hash);
         int place = find(hash);
