@@ -12,6 +12,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.dunlin.backup.load.Approval;
+import dev.dunlin.base.discovery.Leads;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.base.ClientCredentials;
 import dev.dunlin.cli.base.Connection;
@@ -36,6 +37,8 @@ class ArchitectureTest {
                                     .and(not(resideInAPackage("dev.dunlin.base.file")))
                                     .and(not(resideInAPackage("dev.dunlin.base.build")))
                                     .and(not(resideInAPackage("dev.dunlin.base.advice")))
+                                    // Both ends find a cluster in the same way.
+                                    .and(not(resideInAPackage("dev.dunlin.base.discovery")))
                                     .and(not(name("dev.dunlin.base.Digests")))
                                     .and(not(name("dev.dunlin.controlplane.access.Tokens")))
                                     .and(
@@ -59,12 +62,18 @@ class ArchitectureTest {
     static final ArchRule ONLY_THE_SESSION_CONNECTS =
             noClasses()
                     .that()
-                    .haveNameNotMatching(".*\\.(Session|ContextCommand|UpCommand|LocalCluster)")
+                    .haveNameNotMatching(
+                            ".*\\.(Session|LeadSources|ContextCommand|UpCommand|LocalCluster)")
                     .should()
                     .callMethod(Connection.class, "toServer", String.class, ClientCredentials.class)
                     .orShould()
                     .callMethod(
-                            Connection.class, "inProcess", List.class, Path.class, NodeLogin.class)
+                            Connection.class,
+                            "inProcess",
+                            List.class,
+                            Path.class,
+                            NodeLogin.class,
+                            Leads.class)
                     .because(
                             "the session checks the id of a context, and completes the advice in replies");
 

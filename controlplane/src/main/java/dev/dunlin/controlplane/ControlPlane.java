@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane;
 
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.discovery.Leads;
 import dev.dunlin.base.http.HttpPages;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.controlplane.console.ConsoleOptions;
@@ -94,6 +95,7 @@ public final class ControlPlane implements AutoCloseable {
     /// its nodes.
     public record DesiredState(Layout layout, Platform platform) {}
 
+    /// @param leads those of the command that it runs in; null for a service
     private ControlPlane(
             Path dataDirectory,
             List<HostPort> seeds,
@@ -103,7 +105,7 @@ public final class ControlPlane implements AutoCloseable {
             @Nullable InetSocketAddress httpAddress,
             @Nullable ConsoleOptions consoleOptions,
             Optional<DesiredState> desiredState,
-            boolean isService)
+            @Nullable Leads leads)
             throws IOException {
         this.renewals = renewals;
         pendingConnections = listener.pendingConnections();
@@ -113,7 +115,7 @@ public final class ControlPlane implements AutoCloseable {
         client = new LettuceNodeClient(credentials);
         var known =
                 new KnownNodes(
-                        dataDirectory.resolve("nodes"),
+                        dataDirectory,
                         seeds,
                         new ClusterReader(client, Executors::newVirtualThreadPerTaskExecutor));
         runner =
@@ -201,10 +203,10 @@ public final class ControlPlane implements AutoCloseable {
             builder.addStreamTracerFactory(callMetrics);
         }
         server = builder.executor(calls).maxInboundMessageSize(MESSAGE_BYTES_MAX).build();
-        if (isService) {
+        if (leads == null) {
             runner.resume();
         } else {
-            known.preferSeeds();
+            known.preferSeeds(leads);
             runner.leaveInterrupted();
         }
         if (consoleOptions != null) {
@@ -216,7 +218,7 @@ public final class ControlPlane implements AutoCloseable {
                             new JsonGateway(guarded, calls, callMetrics));
         }
         server.start();
-        if (isService) {
+        if (leads == null) {
             poller.start();
         }
         reconciler.ifPresent(Reconciler::start);
@@ -240,7 +242,7 @@ public final class ControlPlane implements AutoCloseable {
                     options.httpListen(),
                     options.console(),
                     desiredState,
-                    true);
+                    null);
         } catch (IOException e) {
             renewals.close();
             throw e;
@@ -249,7 +251,7 @@ public final class ControlPlane implements AutoCloseable {
 
     /// Starts a control plane that only this process can reach, under `name`.
     static ControlPlane inProcess(
-            String name, Path dataDirectory, List<HostPort> seeds, NodeLogin login)
+            String name, Path dataDirectory, List<HostPort> seeds, NodeLogin login, Leads leads)
             throws IOException {
         var renewals = new Renewals();
         try {
@@ -262,7 +264,7 @@ public final class ControlPlane implements AutoCloseable {
                     null,
                     null,
                     Optional.empty(),
-                    false);
+                    leads);
         } catch (IOException e) {
             renewals.close();
             throw e;

@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane;
 
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.discovery.Leads;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.controlplane.v1.Plan;
 import io.grpc.Channel;
@@ -33,7 +34,8 @@ public final class InProcessControlPlane implements AutoCloseable {
     /// Throws `IllegalArgumentException` for a seed that is not an address, and [IOException] when
     /// another control plane uses the directory.
     public static InProcessControlPlane start(
-            Path dataDirectory, List<String> seeds, NodeLogin login) throws IOException {
+            Path dataDirectory, List<String> seeds, NodeLogin login, Leads leads)
+            throws IOException {
         var addresses = new ArrayList<HostPort>();
         for (String seed : seeds) {
             HostPort address = HostPort.parse(seed);
@@ -43,7 +45,7 @@ public final class InProcessControlPlane implements AutoCloseable {
             addresses.add(address);
         }
         String name = "dunlin-" + UUID.randomUUID();
-        var controlPlane = ControlPlane.inProcess(name, dataDirectory, addresses, login);
+        var controlPlane = ControlPlane.inProcess(name, dataDirectory, addresses, login, leads);
         return new InProcessControlPlane(
                 controlPlane, InProcessChannelBuilder.forName(name).build());
     }

@@ -5,6 +5,8 @@ import dev.dunlin.base.advice.AdviceCodec;
 
 import dev.dunlin.base.advice.Advice;
 
+import dev.dunlin.base.discovery.Leads;
+import dev.dunlin.base.file.PrivateDirectory;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.base.secrets.TlsMaterial;
 import dev.dunlin.cli.remedy.Remedies;
@@ -154,9 +156,11 @@ public final class Connection implements AutoCloseable {
     }
 
     /// Runs a control plane in this process over the cluster of the seeds. One of them must answer.
-    public static Connection inProcess(List<String> seeds, Path dataDirectory, NodeLogin login) {
+    public static Connection inProcess(
+            List<String> seeds, Path dataDirectory, NodeLogin login, Leads leads) {
         try {
-            var controlPlane = InProcessControlPlane.start(dataDirectory, seeds, login);
+            PrivateDirectory.create(dataDirectory);
+            var controlPlane = InProcessControlPlane.start(dataDirectory, seeds, login, leads);
             return new Connection(
                     seeds.getFirst(), controlPlane.channel(), controlPlane, true, false);
         } catch (IllegalArgumentException e) {

@@ -18,6 +18,8 @@ public record Environment(Path workingDirectory, Path home, Map<String, String> 
     /// Below the root of the user's project.
     private static final Path CLUSTER_DIRECTORY = Path.of(".dunlin", "cluster");
 
+    private static final String STATE = ".local/state";
+
     /// Copies the map.
     public Environment {
         variables = Map.copyOf(variables);
@@ -73,12 +75,36 @@ public record Environment(Path workingDirectory, Path home, Map<String, String> 
     /// {@return where an in-process control plane keeps the journal of the cluster that `seed`
     /// belongs to}
     public Path seedDirectory(String seed) {
-        String state = variable("XDG_STATE_HOME");
-        Path base =
-                state.isEmpty()
-                        ? Path.of(System.getProperty("user.home", "."), ".local", "state")
-                        : Path.of(state);
-        return base.resolve("dunlin").resolve("seed-" + seed.replaceAll("[^A-Za-z0-9.-]", "_"));
+        Path name = Path.of("dunlin", "seed-" + seed.replaceAll("[^A-Za-z0-9.-]", "_"));
+        Path directory = xdgDirectory("XDG_STATE_HOME", userHome(), STATE).resolve(name);
+        // Earlier releases ignored HOME, and may have left an unfinished workflow there.
+        Path earlier = xdgDirectory("XDG_STATE_HOME", accountHome(), STATE).resolve(name);
+        return Files.isDirectory(earlier) && !Files.isDirectory(directory) ? earlier : directory;
+    }
+
+    /// {@return where the members of the cluster with this id are remembered}
+    public Path memberDirectory(String clusterId) {
+        return xdgDirectory("XDG_STATE_HOME", userHome(), STATE)
+                .resolve("dunlin", "cluster-" + clusterId);
+    }
+
+    public Path contextDirectory() {
+        return xdgDirectory("XDG_CONFIG_HOME", userHome(), ".config").resolve("dunlin", "contexts");
+    }
+
+    /// The specification says to ignore a relative path, which would mean another directory wherever the user is.
+    private Path xdgDirectory(String variable, Path userHome, String otherwise) {
+        Path chosen = Path.of(variable(variable));
+        return chosen.isAbsolute() ? chosen : userHome.resolve(otherwise);
+    }
+
+    /// {@return `HOME`, or else the home of the account}
+    public Path userHome() {
+        return Objects.requireNonNullElse(file(null, "HOME"), accountHome());
+    }
+
+    private static Path accountHome() {
+        return Path.of(System.getProperty("user.home", "."));
     }
 
     /// {@return the directory for temporary files}

@@ -231,7 +231,11 @@ final class ImportCommand implements Callable<Integer> {
     private Servers sourceServers(DataRun run) throws IOException {
         NodeLogin login = source.login.login(session.environment());
         login.warning().ifPresent(text -> run.progress().note("warning: " + text));
-        return cluster.servers(sources(), login, run)
+        return cluster.servers(
+                        sources(),
+                        login,
+                        session.leads(sources(), source.login.context(session.environment())),
+                        run)
                 .asSecondCluster()
                 .requiring(source.name.names(source.login));
     }

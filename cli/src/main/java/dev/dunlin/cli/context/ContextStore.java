@@ -2,6 +2,7 @@
 package dev.dunlin.cli.context;
 
 import dev.dunlin.base.file.AtomicFile;
+import dev.dunlin.base.file.PrivateDirectory;
 import dev.dunlin.base.file.SmallFile;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Environment;
@@ -12,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -25,14 +25,8 @@ public final class ContextStore {
     private final Path directory;
 
     public ContextStore(Environment environment) {
-        home =
-                Objects.requireNonNullElse(
-                        environment.file(null, "HOME"),
-                        Path.of(System.getProperty("user.home", ".")));
-        directory =
-                Objects.requireNonNullElse(
-                                environment.file(null, "XDG_CONFIG_HOME"), home.resolve(".config"))
-                        .resolve("dunlin", "contexts");
+        home = environment.userHome();
+        directory = environment.contextDirectory();
     }
 
     public Path file(String name) {
@@ -85,7 +79,7 @@ public final class ContextStore {
     public void save(Context context) {
         Path file = file(context.name());
         try {
-            Files.createDirectories(directory);
+            PrivateDirectory.create(directory);
             AtomicFile.rewrite(
                     file, context.text().getBytes(StandardCharsets.UTF_8), AtomicFile.PRIVATE);
         } catch (IOException e) {

@@ -18,6 +18,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /// Compares a control plane's cluster with that of a context, before the first call. A call throws [CliException] if they differ.
@@ -31,10 +32,13 @@ public final class IdentityCheck implements ClientInterceptor {
 
     private final Context context;
     private final Terminal terminal;
+    private final Consumer<ClusterStatus> onConfirmed;
     private volatile boolean asked;
     private volatile boolean confirmed;
 
-    public IdentityCheck(Context context, Terminal terminal) {
+    /// @param onConfirmed gets the status that has shown the context's id
+    public IdentityCheck(Context context, Terminal terminal, Consumer<ClusterStatus> onConfirmed) {
+        this.onConfirmed = onConfirmed;
         this.context = context;
         this.terminal = terminal;
     }
@@ -55,6 +59,9 @@ public final class IdentityCheck implements ClientInterceptor {
                             CallOptions.DEFAULT.withDeadline(options.getDeadline()),
                             GetStatusRequest.getDefaultInstance());
             compare(ClusterLabel.tag(status.getCluster()), reads);
+            if (confirmed) {
+                onConfirmed.accept(status);
+            }
         } catch (StatusRuntimeException e) {
             if (!reads) {
                 throw e;

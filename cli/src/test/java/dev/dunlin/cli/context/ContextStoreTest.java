@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,30 @@ class ContextStoreTest {
         store().save(context);
 
         assertThat(store().load("shop")).isEqualTo(context);
+    }
+
+    @Test
+    void givenRelativeXdgVariables_whenSaved_thenPrivateDirectoriesBelowHomeAreUsed()
+            throws IOException {
+        var environment =
+                new Environment(
+                        home.resolve("project"),
+                        home,
+                        Map.of(
+                                "HOME",
+                                home.toString(),
+                                "XDG_CONFIG_HOME",
+                                "c",
+                                "XDG_STATE_HOME",
+                                "s"));
+
+        new ContextStore(environment).save(new Context("shop", ID, Map.of("--seed", "a:1")));
+
+        assertThat(store().names()).containsExactly("shop");
+        assertThat(Files.getPosixFilePermissions(home.resolve(".config/dunlin")))
+                .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+        assertThat(environment.seedDirectory("unused:1"))
+                .isEqualTo(home.resolve(".local/state/dunlin/seed-unused_1"));
     }
 
     @Test

@@ -115,7 +115,7 @@ class ContextTest {
 
     private Cli cli() {
         return new Cli(temp)
-                .with("XDG_CONFIG_HOME", "config")
+                .with("XDG_CONFIG_HOME", temp.resolve("config").toString())
                 .with("XDG_STATE_HOME", temp.toString());
     }
 
@@ -134,7 +134,8 @@ class ContextTest {
     private Session session() {
         return new Session(
                 Cli.unattended(OutputStream.nullOutputStream()),
-                new Environment(temp, temp, Map.of("XDG_CONFIG_HOME", "config")));
+                new Environment(
+                        temp, temp, Map.of("XDG_CONFIG_HOME", temp.resolve("config").toString())));
     }
 
     List<String> connecting() {

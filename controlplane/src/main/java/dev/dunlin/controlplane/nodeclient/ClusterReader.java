@@ -8,6 +8,9 @@ import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
+import dev.dunlin.base.discovery.Candidate;
+import dev.dunlin.base.discovery.NodeView;
+import dev.dunlin.base.discovery.SearchRules;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot.Report;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
@@ -23,7 +26,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Asks every node and joins their answers into one view.
 ///
@@ -53,41 +58,77 @@ public final class ClusterReader {
         return new ClusterReader(client, round, Set.copyOf(lost));
     }
 
-    /// {@return the cluster that the first of `seeds` to answer belongs to; all its members are
-    /// asked}
+    /// {@return the cluster of the node that `search` picks; all its members are asked}
     ///
-    /// A seed that knows no other node is used only if no other seed knows more: it may have been
-    /// removed from the cluster. Among those, one with slots comes first: it may be the only survivor, beside a reinstalled server.
-    /// The only survivor of a recovery is used at once, because the other seeds are lost.
-    /// Throws [NodeException] when no seed answers.
-    public ClusterSnapshot read(Collection<HostPort> seeds) throws NodeException {
-        NodeException last = null;
-        ClusterSnapshot alone = null;
-        for (HostPort seed : seeds) {
+    /// Throws [NodeException] if it picks none, or one that was declared lost.
+    public ClusterSnapshot read(Function<SearchRules, Optional<Candidate>> search)
+            throws NodeException {
+        var questions = new Questions();
+        var rules = new SearchRules(questions);
+        Candidate found = search.apply(rules).orElse(null);
+        if (found == null) {
+            throw questions.failure(rules.answers());
+        }
+        if (found.standing() == Candidate.Standing.DECLARED_LOST) {
+            throw new NodeException(found.address(), Reason.UNREACHABLE, DECLARED_LOST);
+        }
+        return questions.snapshotFrom(found.view());
+    }
+
+    /// The questions of one search. The answers of a node's peers become its snapshot, so that a search costs no further round.
+    private final class Questions implements SearchRules.Network {
+        private final Map<HostPort, Map<HostPort, Report>> rounds = new HashMap<>();
+        private @Nullable NodeException failure;
+
+        @Override
+        public Optional<NodeView> ask(HostPort address) {
             try {
-                var view = client.clusterNodes(seed);
-                if (view.size() > 1) {
-                    return readFromMember(view, seed);
-                }
-                boolean hasSlots = view.stream().anyMatch(node -> !node.slots().isEmpty());
-                if (alone == null || (hasSlots && alone.topology().assigned().isEmpty())) {
-                    alone = readFrom(view, seed);
-                    if (alone.isOfOnlySurvivor()) {
-                        return alone;
-                    }
-                }
+                return Optional.of(
+                        new NodeView(
+                                address,
+                                client.clusterNodes(address),
+                                client.clusterInfo(address)));
             } catch (NodeException e) {
                 // An authentication error is more useful to report than a node that is down.
-                last = last != null && last.reason() == Reason.DENIED ? last : e;
+                failure = failure != null && failure.reason() == Reason.DENIED ? failure : e;
+                return Optional.empty();
             }
         }
-        if (alone != null) {
-            return alone;
+
+        @Override
+        public List<NodeView> askPeers(
+                NodeView node, List<HostPort> peers, SearchRules.Enough enough) {
+            Map<HostPort, Report> reports = reportsOf(node);
+            var views = new ArrayList<NodeView>();
+            for (HostPort peer : peers) {
+                if (reports.get(peer) instanceof Report.Answered answer) {
+                    views.add(new NodeView(peer, answer.view(), answer.clusterInfo()));
+                }
+            }
+            return views;
         }
-        if (last == null) {
-            throw new IllegalArgumentException("no node to ask");
+
+        private Map<HostPort, Report> reportsOf(NodeView node) {
+            return rounds.computeIfAbsent(node.address(), seed -> askMembers(node.nodes(), seed));
         }
-        throw last;
+
+        ClusterSnapshot snapshotFrom(NodeView node) {
+            Map<HostPort, Report> ofMembers = OtherClusters.silenced(node.nodes(), reportsOf(node));
+            return new ClusterSnapshot(join(node.nodes(), ofMembers), ofMembers);
+        }
+
+        /// @param passedOver the nodes that have answered
+        NodeException failure(List<NodeView> passedOver) {
+            if (failure != null) {
+                return failure;
+            }
+            NodeView other = passedOver.getFirst();
+            return new NodeException(
+                    other.address(),
+                    Reason.UNREACHABLE,
+                    "it belongs to another cluster now"
+                            + other.identity().map(identity -> ", " + identity.label()).orElse(""));
+        }
     }
 
     /// Throws unless a node answers at each of these addresses.
@@ -114,11 +155,6 @@ public final class ClusterReader {
         } catch (NodeException e) {
             return Optional.of(e);
         }
-    }
-
-    /// {@return whether the node with this `CLUSTER INFO` has heard that a recovery declared it lost}
-    public static boolean isDeclaredLost(Map<String, String> clusterInfo) {
-        return clusterInfo.containsKey("cluster_declared_lost");
     }
 
     public Round round() {
@@ -176,7 +212,7 @@ public final class ClusterReader {
             Map<String, String> clusterInfo = client.clusterInfo(node);
             // Until it has heard of its loss, it is no different from a node that is down.
             boolean undecided =
-                    !isDeclaredLost(clusterInfo)
+                    !NodeView.isDeclaredLost(clusterInfo)
                             && Info.number(clusterInfo, "cluster_known_nodes", 1) > 1;
             if (undecided) {
                 return Optional.empty();
@@ -184,7 +220,7 @@ public final class ClusterReader {
             Map<String, String> info = client.info(node);
             return Optional.of(
                     new FormerMember(
-                            isDeclaredLost(clusterInfo),
+                            NodeView.isDeclaredLost(clusterInfo),
                             UnreadableFields.without(info, UnreadableFields.of(info))));
         } catch (NodeException _) {
             // The inventory lists it as unreachable.
@@ -201,20 +237,7 @@ public final class ClusterReader {
         }
     }
 
-    /// The view of a node that was declared lost is from before the recovery. It serves only to find a member.
-    private ClusterSnapshot readFromMember(List<ClusterNode> view, HostPort seed)
-            throws NodeException {
-        ClusterSnapshot snapshot = readFrom(view, seed);
-        Optional<NodeException> lost =
-                snapshot.silence(seed).filter(failure -> failure.text().contains(DECLARED_LOST));
-        if (lost.isEmpty()) {
-            return snapshot;
-        }
-        HostPort member = snapshot.answering(_ -> true).stream().findFirst().orElseThrow(lost::get);
-        return readFrom(client.clusterNodes(member), member);
-    }
-
-    private ClusterSnapshot readFrom(List<ClusterNode> first, HostPort seed) {
+    private Map<HostPort, Report> askMembers(List<ClusterNode> first, HostPort seed) {
         var members = new TreeMap<HostPort, Set<NodeId>>();
         for (ClusterNode node : first) {
             HostPort address =
@@ -223,12 +246,9 @@ public final class ClusterReader {
                 members.computeIfAbsent(address, _ -> new HashSet<>()).add(node.id());
             }
         }
-        var reports =
-                round.ask(
-                        members.keySet(),
-                        address -> report(address, members.getOrDefault(address, Set.of())));
-        Map<HostPort, Report> ofMembers = OtherClusters.silenced(first, reports);
-        return new ClusterSnapshot(join(first, ofMembers), ofMembers);
+        return round.ask(
+                members.keySet(),
+                address -> report(address, members.getOrDefault(address, Set.of())));
     }
 
     /// A node that lost its volume comes back at its old address with another id, and knows nothing
@@ -255,7 +275,7 @@ public final class ClusterReader {
             }
             Map<String, String> info = client.info(address);
             Map<String, String> clusterInfo = client.clusterInfo(address);
-            if (isDeclaredLost(clusterInfo)) {
+            if (NodeView.isDeclaredLost(clusterInfo)) {
                 return new Report.Silent(
                         new NodeException(address, Reason.UNREACHABLE, DECLARED_LOST));
             }

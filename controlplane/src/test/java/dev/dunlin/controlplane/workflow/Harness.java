@@ -68,11 +68,7 @@ public final class Harness implements AutoCloseable {
         store = new WorkflowStore(directory, beforeAppend, afterAppend);
         Collection<HostPort> seeds = List.copyOf(cluster.nodes.keySet());
         pacer = new VirtualTime(cluster);
-        known =
-                new KnownNodes(
-                        directory.resolve("nodes"),
-                        seeds,
-                        new ClusterReader(client, SameThread::new));
+        known = new KnownNodes(directory, seeds, new ClusterReader(client, SameThread::new));
         runner = new WorkflowRunner(store, client, known, pacer, RETRY, this::newThread);
         changes = new Changes(client, known, new PlanCache(), runner);
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.discovery.Leads;
 import dev.dunlin.controlplane.nodeclient.ClusterReader;
 import dev.dunlin.controlplane.workflow.known.KnownNodes;
 import java.nio.file.Path;
@@ -44,10 +45,10 @@ class KnownNodesTest {
     private static List<Integer> portsFromSeed(Path temp, FakeCluster cluster) throws Exception {
         var known =
                 new KnownNodes(
-                        temp.resolve("nodes"),
+                        temp,
                         List.of(WorkflowFaultTest.at(7006)),
                         new ClusterReader(new FakeNodeClient(cluster), Harness.SameThread::new));
-        known.preferSeeds();
+        known.preferSeeds(new Leads("", List.of(temp), List::of, new Leads.Listener() {}));
         return known.snapshot().reports().keySet().stream().map(HostPort::port).toList();
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.discovery.Leads;
 import dev.dunlin.controlplane.nodeclient.ClusterReader;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
@@ -64,10 +65,10 @@ class OtherClusterTest {
     private ClusterSnapshot readFromSeed() throws Exception {
         var known =
                 new KnownNodes(
-                        temp.resolve("nodes"),
+                        temp,
                         List.of(at(7006)),
                         new ClusterReader(client(), Harness.SameThread::new));
-        known.preferSeeds();
+        known.preferSeeds(new Leads("", List.of(temp), List::of, new Leads.Listener() {}));
         return known.snapshot();
     }
 

@@ -10,6 +10,7 @@ import dev.dunlin.base.cluster.Info;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The identity of the cluster that a backup is from or goes to, if it has one (ADR 70).
 ///
@@ -31,7 +32,16 @@ public record ClusterTag(String id, String name) {
 
     /// {@return the same for the seeds} It does not wait for a replica that is frozen or out of reach.
     public static ClusterTag ofSeeds(Servers servers, Progress progress) throws IOException {
-        return servers.withRetries(progress, () -> of(servers, servers.seeds()));
+        return servers.withRetries(
+                progress,
+                () ->
+                        of(
+                                servers,
+                                Stream.concat(
+                                                Stream.of(servers.findMember()),
+                                                servers.seeds().stream())
+                                        .distinct()
+                                        .toList()));
     }
 
     /// {@return the same for these members} It throws only if none of them answers.

@@ -10,6 +10,7 @@ import dev.dunlin.controlplane.access.Tokens;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,22 @@ public final class CredentialOptions {
             description =
                     "Name in the control plane's certificate. Default: $DUNLIN_TLS_SERVER_NAME, else the host of --server.")
     public @Nullable String serverName;
+
+    /// {@return the options that a context stores}
+    public static CredentialOptions of(Map<String, String> stored) {
+        var options = new CredentialOptions();
+        options.tokenFile = path(stored.get("--token-file"));
+        options.tls = stored.containsKey("--tls");
+        options.ca = path(stored.get("--tls-ca"));
+        options.certificate = path(stored.get("--tls-cert"));
+        options.key = path(stored.get("--tls-key"));
+        options.serverName = stored.get("--tls-server-name");
+        return options;
+    }
+
+    private static @Nullable Path path(@Nullable String text) {
+        return text == null ? null : Path.of(text);
+    }
 
     /// {@return whether one of the options was given}
     public boolean isGiven() {

@@ -66,6 +66,12 @@ final class ClusterChoice {
         return context;
     }
 
+    /// {@return whether the command may write keys, so that only its address may say which cluster is meant}
+    boolean writesKeys() {
+        return List.of("restore", "import", "standby", "call").contains(command.name())
+                || (command.name().equals("recover") && typed.hasMatchedOption("--from"));
+    }
+
     private void chooseOwn() {
         String name = hasExplicitAddress(own, "--context") ? null : contextName();
         if (name == null) {

@@ -3,6 +3,7 @@ package dev.dunlin.cli.command.session;
 
 import dev.dunlin.base.advice.Advice;
 
+import dev.dunlin.base.discovery.Leads;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Connection;
@@ -45,10 +46,12 @@ public final class Session {
     private Terminal terminal;
     private Environment environment;
     private @Nullable Context context;
+    private LeadSources leads;
 
     public Session(Terminal terminal, Environment environment) {
         this.terminal = terminal;
         this.environment = environment;
+        this.leads = new LeadSources(environment, terminal, true, false);
     }
 
     public Terminal terminal() {
@@ -79,6 +82,19 @@ public final class Session {
                                 commands,
                                 List::of,
                                 new TypedCommand(typed)::repeat));
+        leads =
+                new LeadSources(
+                        environment,
+                        terminal,
+                        choice.writesKeys(),
+                        !typed.hasMatchedOption("--no-control-plane"));
+    }
+
+    /// {@return where the command may look for a cluster if these seeds do not lead there}
+    ///
+    /// @param origin the context that the seeds are from, if any
+    public Leads leads(List<String> seeds, Optional<Context> origin) {
+        return leads.of(seeds, origin.orElse(null));
     }
 
     public Connection connect(CommonOptions options) {
@@ -120,12 +136,23 @@ public final class Session {
     /// {@return a control plane in this process} Its journal belongs to the first seed.
     public Connection inProcess(List<String> seeds, NodeLogin login) {
         return prepared(
-                Connection.inProcess(seeds, environment.seedDirectory(seeds.getFirst()), login));
+                Connection.inProcess(
+                        seeds,
+                        environment.seedDirectory(seeds.getFirst()),
+                        login,
+                        leads(seeds, context())));
     }
 
     private Connection prepared(Connection plain) {
         terminal = terminal.with(terminal.remedies().withSeeds(plain::seeds));
-        return (context == null ? plain : plain.through(new IdentityCheck(context, terminal)))
+        Context chosen = context;
+        return (chosen == null
+                        ? plain
+                        : plain.through(
+                                new IdentityCheck(
+                                        chosen,
+                                        terminal,
+                                        status -> leads.remember(chosen, status))))
                 .advising(terminal.remedies());
     }
 

@@ -3,6 +3,7 @@ package dev.dunlin.cli.command.transfer;
 
 import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.backup.server.Servers;
+import dev.dunlin.base.discovery.Leads;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ClusterLabel;
@@ -47,7 +48,7 @@ public final class DataOptions extends LocalOptions {
 
     @Mixin NodeTlsOptions nodeTls = new NodeTlsOptions();
 
-    private record Access(List<String> seeds, NodeLogin login) {}
+    private record Access(List<String> seeds, NodeLogin login, Leads leads) {}
 
     /// It is kept, so that a password is asked for only once.
     private @Nullable Access access;
@@ -59,7 +60,7 @@ public final class DataOptions extends LocalOptions {
 
     public Servers servers(Session session, DataRun run) throws IOException {
         Access nodes = access(session, run);
-        return servers(nodes.seeds(), nodes.login(), run);
+        return servers(nodes.seeds(), nodes.login(), nodes.leads(), run);
     }
 
     /// {@return how a plan or a question names the cluster} If its nodes do not answer, that is by a seed.
@@ -91,7 +92,8 @@ public final class DataOptions extends LocalOptions {
         if (seed != null) {
             return new Access(
                     addresses(seed),
-                    login.onlyFor(session.context().map(Context::clusterId).orElse("")));
+                    login.onlyFor(session.context().map(Context::clusterId).orElse("")),
+                    session.leads(addresses(seed), session.context()));
         }
         if (session.context().isPresent()) {
             throw session.context().orElseThrow().lacksSeeds();
@@ -112,11 +114,16 @@ public final class DataOptions extends LocalOptions {
         session.requireOurs(this, state);
         return new Access(
                 addresses(state),
-                password.isGiven() ? login : new ClusterSecrets(local).nodeLogin());
+                password.isGiven() ? login : new ClusterSecrets(local).nodeLogin(),
+                Leads.NONE);
     }
 
-    public Servers servers(List<String> seeds, NodeLogin login, DataRun run) throws IOException {
-        return run.open().add(new Servers(seeds, login, Duration.ofSeconds(waitSeconds)));
+    public Servers servers(List<String> seeds, NodeLogin login, Leads leads, DataRun run)
+            throws IOException {
+        Servers servers =
+                run.open().add(new Servers(seeds, login, Duration.ofSeconds(waitSeconds)));
+        servers.discovery().use(leads);
+        return servers;
     }
 
     public static List<String> addresses(String list) {

@@ -2,6 +2,7 @@
 package dev.dunlin.cli.command.transfer;
 
 import dev.dunlin.backup.server.Servers;
+import dev.dunlin.base.discovery.Leads;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ExitCode;
@@ -15,6 +16,7 @@ import dev.dunlin.cli.local.ClusterSecrets;
 import dev.dunlin.cli.local.ClusterState;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -54,15 +56,24 @@ public final class PartnerOptions {
     public Servers servers(
             Session session, DataOptions cluster, SourceNameOptions name, DataRun run)
             throws IOException {
-        Servers servers = servers(session, cluster, run);
+        Servers servers = open(session, cluster, run);
         return directory == null ? servers.requiring(name.names(login)) : servers;
     }
 
+    /// {@return the other cluster of a pair} The rights of its user do not include CLUSTER INFO.
     public Servers servers(Session session, DataOptions cluster, DataRun run) throws IOException {
+        Servers servers = open(session, cluster, run);
+        servers.discovery().askOnlyForNodes();
+        return servers;
+    }
+
+    private Servers open(Session session, DataOptions cluster, DataRun run) throws IOException {
         if (address != null && directory == null) {
             NodeLogin given = login.login(session.environment());
             given.warning().ifPresent(text -> run.progress().note("warning: " + text));
-            return cluster.servers(DataOptions.addresses(address), given, run).asSecondCluster();
+            List<String> seeds = DataOptions.addresses(address);
+            return cluster.servers(seeds, given, session.leads(seeds, context(session)), run)
+                    .asSecondCluster();
         }
         if (directory == null || address != null) {
             throw CliException.usage(
@@ -81,7 +92,10 @@ public final class PartnerOptions {
                                         "nothing was changed",
                                         "clusterctl up --dir " + directory));
         return cluster.servers(
-                        DataOptions.addresses(state), new ClusterSecrets(local).nodeLogin(), run)
+                        DataOptions.addresses(state),
+                        new ClusterSecrets(local).nodeLogin(),
+                        Leads.NONE,
+                        run)
                 .asSecondCluster();
     }
 }

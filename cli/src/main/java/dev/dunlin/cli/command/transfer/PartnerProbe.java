@@ -59,7 +59,7 @@ public final class PartnerProbe {
         try {
             Servers servers =
                     context.isPresent()
-                            ? servers(context.get(), run)
+                            ? servers(session, context.get(), run)
                             : servers(seeds, NO_LOGIN.onlyFor(own.partnerId()), run);
             PairStatus status = PairStatus.read(servers);
             // A recorded address may lead elsewhere by now, and this one has shown the id.
@@ -87,7 +87,7 @@ public final class PartnerProbe {
         }
         for (Context context : others) {
             try {
-                Servers servers = servers(context, run);
+                Servers servers = servers(session, context, run);
                 PairStatus status = PairStatus.read(servers);
                 if (status.partnerId().equals(ownId)) {
                     var route = new Route(Map.of("--context", context.name()), true);
@@ -128,7 +128,7 @@ public final class PartnerProbe {
                                     .orElse(String.valueOf(seeds)));
             Servers servers =
                     context.isPresent()
-                            ? servers(context.get(), run)
+                            ? servers(session, context.get(), run)
                             : servers(addresses, NO_LOGIN, run);
             if (!overdue && !PairWarnings.lacksFollower(servers, addresses)) {
                 return false;
@@ -174,25 +174,30 @@ public final class PartnerProbe {
                 .filter(context -> context.options().containsKey("--seed"));
     }
 
-    private static Servers servers(Context context, DataRun run) throws IOException {
+    private static Servers servers(Session session, Context context, DataRun run)
+            throws IOException {
         Map<String, String> options = context.options();
         Path ca = path(options.get("--node-tls-ca"));
-        return servers(
-                DataOptions.addresses(options.getOrDefault("--seed", "")),
-                new NodeLogin(
-                        options.getOrDefault("--user", ""),
-                        "",
-                        path(options.get("--password-file")),
-                        ca == null
-                                ? null
-                                : new TlsFiles(
-                                        path(options.get("--node-tls-cert")),
-                                        path(options.get("--node-tls-key")),
-                                        "",
-                                        ca,
-                                        null),
-                        context.clusterId()),
-                run);
+        List<String> seeds = DataOptions.addresses(options.getOrDefault("--seed", ""));
+        Servers servers =
+                servers(
+                        seeds,
+                        new NodeLogin(
+                                options.getOrDefault("--user", ""),
+                                "",
+                                path(options.get("--password-file")),
+                                ca == null
+                                        ? null
+                                        : new TlsFiles(
+                                                path(options.get("--node-tls-cert")),
+                                                path(options.get("--node-tls-key")),
+                                                "",
+                                                ca,
+                                                null),
+                                context.clusterId()),
+                        run);
+        servers.discovery().use(session.leads(seeds, Optional.of(context)));
+        return servers;
     }
 
     private static @Nullable Path path(@Nullable String text) {

@@ -5,7 +5,11 @@ import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeId;
-import dev.dunlin.base.file.AtomicFile;
+import dev.dunlin.base.discovery.Candidate;
+import dev.dunlin.base.discovery.KnownCluster;
+import dev.dunlin.base.discovery.Leads;
+import dev.dunlin.base.discovery.MemberFiles;
+import dev.dunlin.base.discovery.SearchRules;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.inventory.Inventory;
 import dev.dunlin.controlplane.nodeclient.ClusterReader;
@@ -14,8 +18,6 @@ import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.Round;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,27 +25,25 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Where the cluster's nodes are, kept across restarts: a file with one address a line, replaced as
-/// a whole.
+/// Where the cluster's nodes are, kept across restarts in [MemberFiles]. [SearchRules] picks the node to read the cluster from.
 ///
 /// Addresses learned from the cluster itself come before the seeds given at start, because seeds
-/// may have left the cluster since. But see [#preferSeeds]. A learned address may belong to another cluster by now, and
-/// then it is passed over.
+/// may have left the cluster since. But see [#preferSeeds].
 ///
 /// Thread: any.
 public final class KnownNodes {
     private static final int NODES_MAX = 10_000;
 
-    private final @Nullable Path file;
+    private final @Nullable MemberFiles files;
     private final ClusterReader reader;
     private final KnownPlaces places;
-    private final KnownCluster cluster;
+    private final KnownIdentity cluster;
     private List<HostPort> learned;
     private final LinkedHashSet<HostPort> seeds;
 
@@ -53,32 +53,30 @@ public final class KnownNodes {
     /// Whether the next snapshot must be that of the seeds' cluster.
     private volatile boolean seedsDecide;
 
+    private volatile Leads leads = Leads.NONE;
+
+    /// Whether a snapshot was of the cluster that [#leads] names.
+    private volatile boolean confirmed;
+
     private volatile @Nullable ClusterIdentity lastSeen;
 
-    /// Reads `file` when it exists; null keeps everything in memory only.
-    public KnownNodes(@Nullable Path file, Collection<HostPort> seeds, ClusterReader reader)
+    /// Reads the files in `directory` that exist; null keeps everything in memory only.
+    public KnownNodes(@Nullable Path directory, Collection<HostPort> seeds, ClusterReader reader)
             throws IOException {
-        this.file = file;
+        this.files = directory == null ? null : new MemberFiles(directory);
         this.reader = reader;
-        this.places = new KnownPlaces(file == null ? null : file.resolveSibling("places"));
-        this.cluster = new KnownCluster(file == null ? null : file.resolveSibling("cluster"));
+        this.places = new KnownPlaces(directory == null ? null : directory.resolve("places"));
+        this.cluster = new KnownIdentity(files);
         this.seeds = new LinkedHashSet<>(seeds);
-        this.learned = file != null && Files.exists(file) ? load(file) : List.of();
-    }
-
-    private static List<HostPort> load(Path file) throws IOException {
-        try (var lines = Files.lines(file, StandardCharsets.UTF_8)) {
-            return lines.limit(NODES_MAX)
-                    .map(HostPort::parse)
-                    .filter(Objects::nonNull)
-                    .map(Objects::requireNonNull)
-                    .toList();
-        }
+        this.learned = files == null ? List.of() : files.addresses();
     }
 
     /// Lets the seeds decide which cluster is meant. The file may be from an earlier cluster at their addresses, and its other addresses may
     /// belong to a third one by now.
-    public void preferSeeds() {
+    ///
+    /// @param more if it names a cluster, only that one is read, once it has been found
+    public void preferSeeds(Leads more) {
+        leads = more;
         seedsDecide = true;
     }
 
@@ -86,6 +84,7 @@ public final class KnownNodes {
     public synchronized void expectNewCluster() {
         if (seedsDecide) {
             learned = List.of();
+            leads = Leads.NONE;
         }
     }
 
@@ -93,80 +92,57 @@ public final class KnownNodes {
         return List.copyOf(seeds);
     }
 
-    /// The file counts only if the seeds are down or blank, and only if it leads to the cluster in which they were last seen.
-    private ClusterSnapshot readFromSeeds(ClusterReader reader) throws NodeException {
-        var others = new ArrayList<>(addresses());
-        others.removeAll(seeds());
-        ClusterSnapshot ofSeeds;
-        try {
-            ofSeeds = reader.read(seeds());
-        } catch (NodeException e) {
-            return findKnownCluster(others).orElseThrow(() -> e);
+    private ClusterSnapshot read(ClusterReader reader) throws NodeException {
+        return reader.read(rules ->
+                leads.clusterId().isEmpty() && !seedsDecide
+                        ? rules.again(known(), seeds())
+                        : searchAsCommand(rules));
+    }
+
+    private Optional<Candidate> searchAsCommand(SearchRules rules) {
+        String id = leads.clusterId();
+        var recalled = new AtomicBoolean();
+        Optional<Candidate> found =
+                rules.first(
+                        confirmed ? addresses() : seeds(),
+                        id,
+                        () -> {
+                            recalled.set(true);
+                            return recall();
+                        });
+        if (found.isPresent()) {
+            confirmed = !id.isEmpty();
+        } else if (!confirmed) {
+            // The caller compares the ids, and tells the user what the seeds lead to.
+            found = rules.first(seeds(), "", () -> KnownCluster.NONE);
         }
-        if (ofSeeds.isOfNoCluster()) {
-            return findKnownCluster(others).orElse(ofSeeds);
+        found.ifPresent(node -> {
+            if (node.isCurrent() && !known().includes(node)) {
+                forgetCluster();
+            }
+            if (seedsDecide) {
+                leads.onFound(node, seeds(), recalled.get());
+            }
+        });
+        return found;
+    }
+
+    /// Without a context, its own files are the better lead, because their node ids also identify a cluster of Redis.
+    private KnownCluster recall() {
+        if (!leads.mayReplaceSeeds()) {
+            return KnownCluster.NONE;
         }
-        if (!isKnownCluster(ofSeeds)) {
-            forgetCluster();
-        }
-        return ofSeeds;
+        return leads.clusterId().isEmpty() ? known() : leads.recall();
+    }
+
+    private KnownCluster known() {
+        ClusterIdentity identity = cluster.identity();
+        return new KnownCluster(identity == null ? "" : identity.id(), places.nodes(), addresses());
     }
 
     private synchronized void forgetCluster() {
         remember(List.of());
         cluster.set(null);
-    }
-
-    /// Another cluster is accepted only if the known one is gone, and then only through a seed, or if it has nodes of the known one. The
-    /// same nodes get a new id after a rollback and a second upgrade.
-    private ClusterSnapshot readFromAny(ClusterReader reader) throws NodeException {
-        List<HostPort> addresses = addresses();
-        ClusterSnapshot found = reader.read(addresses);
-        Optional<ClusterIdentity> other = found.otherThan(cluster.identity());
-        if (other.isEmpty()) {
-            return found;
-        }
-        Optional<ClusterSnapshot> known = findKnownCluster(addresses);
-        if (known.isPresent() || places.knowsAnyOf(found)) {
-            return known.orElse(found);
-        }
-        if (seeds().isEmpty()) {
-            throw new NodeException(
-                    found.answering(_ -> true).getFirst(),
-                    NodeException.Reason.UNREACHABLE,
-                    "it belongs to another cluster now, " + other.get().label());
-        }
-        return reader.read(seeds());
-    }
-
-    private Optional<ClusterSnapshot> findKnownCluster(List<HostPort> addresses) {
-        var left = new ArrayList<>(addresses);
-        try {
-            while (!left.isEmpty()) {
-                ClusterSnapshot found = reader.read(left);
-                if (isKnownCluster(found)) {
-                    return Optional.of(found);
-                }
-                // The reader returns a node that is alone only if all that answer are, or if it has
-                // survived them.
-                if ((found.topology().nodes().size() == 1 && !found.isOfOnlySurvivor())
-                        || !left.removeIf(address -> found.answered(address).isPresent())) {
-                    break;
-                }
-            }
-        } catch (NodeException _) {
-            // The caller reports what the seeds have answered.
-        }
-        return Optional.empty();
-    }
-
-    /// Node ids decide only without an identity, because a node keeps its id through CLUSTER RESET SOFT.
-    private boolean isKnownCluster(ClusterSnapshot snapshot) {
-        ClusterIdentity known = cluster.identity();
-        Optional<ClusterIdentity> found = snapshot.identity();
-        return (known != null && found.isPresent())
-                ? known.isSameCluster(found.get())
-                : places.knowsAnyOf(snapshot);
     }
 
     /// {@return the identity in the last snapshot; null if it had none}
@@ -211,10 +187,6 @@ public final class KnownNodes {
         lastSeen = identity.orElse(null);
         learn(snapshot);
         return reader.withEmptyNodes(places.learn(snapshot));
-    }
-
-    private ClusterSnapshot read(ClusterReader reader) throws NodeException {
-        return seedsDecide ? readFromSeeds(reader) : readFromAny(reader);
     }
 
     /// {@return the addresses of the cluster that was last seen; none if there never was one}
@@ -262,15 +234,13 @@ public final class KnownNodes {
             return;
         }
         learned = addresses;
-        if (file == null) {
+        if (files == null) {
             return;
         }
-        var text = new StringBuilder();
-        addresses.forEach(address -> text.append(address).append('\n'));
         try {
-            AtomicFile.replace(file, text.toString().getBytes(StandardCharsets.UTF_8));
+            files.saveAddresses(addresses);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot save " + file, e);
+            throw new UncheckedIOException("cannot save the addresses in " + files.directory(), e);
         }
     }
 }

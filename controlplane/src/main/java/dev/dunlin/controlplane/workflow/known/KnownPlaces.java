@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,11 +54,9 @@ final class KnownPlaces {
         return places.isEmpty();
     }
 
-    /// {@return whether one of these members has answered before}
-    synchronized boolean knowsAnyOf(ClusterSnapshot snapshot) {
-        return snapshot.topology().nodes().stream()
-                .map(ClusterNode::id)
-                .anyMatch(places::containsKey);
+    /// {@return the members that have answered before}
+    synchronized Set<NodeId> nodes() {
+        return Set.copyOf(places.keySet());
     }
 
     /// {@return the snapshot with the last place of each member} Nodes that have left are forgotten.

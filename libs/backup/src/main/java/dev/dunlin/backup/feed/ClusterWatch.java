@@ -25,6 +25,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Polls all nodes of a cluster, also those that join later.
 ///
@@ -49,10 +51,11 @@ public final class ClusterWatch implements Closeable {
     private final Map<HostPort, NodeReport> reports = new ConcurrentHashMap<>();
     private final Map<HostPort, BackupException> failures = new ConcurrentHashMap<>();
     private final AtomicLong listingNs = new AtomicLong(System.nanoTime() - AGE_MAX.toNanos());
+    private volatile @Nullable BackupException seedFailure;
 
     public ClusterWatch(Servers cluster) {
         servers = cluster.impatient(SILENCE_MAX);
-        servers.seeds().forEach(seed -> start(() -> pollSeed(seed)));
+        start(this::pollSeeds);
     }
 
     /// {@return the cluster, with connections that fail soon when a node hangs}
@@ -67,7 +70,7 @@ public final class ClusterWatch implements Closeable {
                         .toList();
         return ClusterReport.of(
                 recent,
-                failures.values().stream()
+                Stream.concat(Stream.ofNullable(seedFailure), failures.values().stream())
                         .min(Comparator.comparing(BackupException::mayPass))
                         .orElse(null));
     }
@@ -131,6 +134,7 @@ public final class ClusterWatch implements Closeable {
                 return awaitWholeBriefly();
             } catch (BackupException e) {
                 if (!e.mayPass()
+                        || seedFailure != null
                         || !failures.isEmpty()
                         || System.nanoTime() - beganNs >= SILENCE_MAX.toNanos()) {
                     throw e;
@@ -159,18 +163,18 @@ public final class ClusterWatch implements Closeable {
     }
 
     /// A seed may be a load balancer, so it is asked only for the list of nodes, and only while no node gives that.
-    private void pollSeed(HostPort seed) throws InterruptedIOException {
+    private void pollSeeds() throws InterruptedIOException {
         while (!threads.isShutdown()) {
-            if (System.nanoTime() - listingNs.get() >= AGE_MAX.toNanos()) {
-                try (Link link = servers.connect(seed)) {
+            if (sinceListing() >= AGE_MAX.toNanos()) {
+                try (Link link = servers.connect(servers.findMember())) {
                     NodeReport _ = NodeReport.ask(link);
                     list(link);
-                    failures.remove(seed);
+                    seedFailure = null;
                 } catch (IOException e) {
-                    failures.put(seed, BackupException.of(e));
+                    seedFailure = BackupException.of(e);
                 }
-            } else if (!listedNs.containsKey(seed)) {
-                failures.remove(seed);
+            } else {
+                seedFailure = null;
             }
             Parallel.pause(POLL_PERIOD);
         }

@@ -68,7 +68,7 @@ public final class Servers implements Closeable {
     }
 
     private Servers(Servers other, Duration silenceMax) {
-        this.discovery = new Discovery(other.discovery);
+        this.discovery = other.discovery;
         this.second = other.second;
         this.names = other.names;
         this.user = other.user;
@@ -125,6 +125,11 @@ public final class Servers implements Closeable {
 
     public List<HostPort> seeds() {
         return discovery.seeds();
+    }
+
+    /// {@return a node that describes the cluster now} It uses no shared connection, so a node that hangs there does not delay it.
+    public HostPort findMember() throws IOException {
+        return discovery.search(this::loggedIn);
     }
 
     public Discovery discovery() {

@@ -61,7 +61,12 @@ final class ReportLinks implements Closeable {
         }
         List<Answer> answers = sendTo(members, report);
         if (listedIn(answers).isEmpty()) {
-            answers = sendTo(servers.seeds(), report);
+            try {
+                answers = sendTo(List.of(servers.findMember()), report);
+            } catch (BackupException e) {
+                Parallel.giveWay();
+                return Optional.of(e);
+            }
             answers = listedIn(answers).isEmpty() ? answers : sendTo(members, report);
         }
         return answers.stream().anyMatch(answer -> answer.failure == null)

@@ -62,6 +62,8 @@ public final class CopySearch {
     }
 
     private Result run() throws IOException {
+        ask(List.of(servers.findMember()));
+        // A seed that has left the cluster may still have copies.
         ask(servers.seeds());
         if (answers().isEmpty()) {
             throw failureOfSeeds();

@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.server;
+
+import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Info;
+import dev.dunlin.base.discovery.NodeView;
+import dev.dunlin.base.discovery.SearchRules;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// Asks the nodes of one search, each once and on a connection of its own.
+///
+/// At first it waits only briefly for each, so that a node that hangs does not keep the search from the others. The questions stay open,
+/// and after [#bePatient] it waits for their answers.
+///
+/// Thread: the caller's. If that is interrupted, no node answers any more.
+final class SeedQuestions implements SearchRules.Network, AutoCloseable {
+    private static final Duration BRIEF_WAIT = Duration.ofSeconds(2);
+    private static final Duration PEER_WAIT = Duration.ofSeconds(10);
+    private static final int BRIEF_PEERS_MAX = 7;
+
+    private final Parallel.Task<HostPort, Link> connect;
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final Map<HostPort, CompletableFuture<NodeView>> questions = new HashMap<>();
+    private final Map<HostPort, IOException> failures = new LinkedHashMap<>();
+    private final boolean onlyNodes;
+    private boolean patient;
+
+    /// @param onlyNodes see [Discovery#askOnlyForNodes]
+    SeedQuestions(Parallel.Task<HostPort, Link> connect, boolean onlyNodes) {
+        this.onlyNodes = onlyNodes;
+        this.connect = connect;
+    }
+
+    void bePatient() {
+        patient = true;
+    }
+
+    /// {@return why nodes have not answered [#ask], in the order of the questions}
+    Map<HostPort, IOException> failures() {
+        return failures;
+    }
+
+    @Override
+    public Optional<NodeView> ask(HostPort address) {
+        try {
+            CompletableFuture<NodeView> question = question(address);
+            return Optional.of(
+                    patient
+                            ? question.get()
+                            : question.get(BRIEF_WAIT.toNanos(), TimeUnit.NANOSECONDS));
+        } catch (ExecutionException e) {
+            if (!(e.getCause() instanceof IOException failure)) {
+                throw new IllegalStateException("cannot ask " + address, e);
+            }
+            failures.put(address, failure);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } catch (TimeoutException _) {
+            // The patient search waits for it, if no other node is good enough.
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public List<NodeView> askPeers(NodeView node, List<HostPort> peers, SearchRules.Enough enough) {
+        int asked = patient ? peers.size() : Math.min(peers.size(), BRIEF_PEERS_MAX);
+        var answers = new LinkedBlockingQueue<Optional<NodeView>>(asked);
+        for (HostPort peer : peers.subList(0, asked)) {
+            var _ =
+                    question(peer)
+                            .whenComplete((view, _) -> answers.add(Optional.ofNullable(view)));
+        }
+        long deadlineNs = System.nanoTime() + (patient ? PEER_WAIT : BRIEF_WAIT).toNanos();
+        var views = new ArrayList<NodeView>();
+        try {
+            for (int left = asked; left > 0 && !enough.test(views, views.size() + left); left--) {
+                var answer = answers.poll(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
+                if (answer != null) {
+                    answer.ifPresent(views::add);
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        return views;
+    }
+
+    private CompletableFuture<NodeView> question(HostPort address) {
+        return questions.computeIfAbsent(
+                address,
+                _ -> {
+                    var answer = new CompletableFuture<NodeView>();
+                    threads.execute(() -> {
+                        try (Link link = connect.run(address)) {
+                            answer.complete(view(address, link));
+                        } catch (IOException | RuntimeException | Error e) {
+                            answer.completeExceptionally(e);
+                        }
+                    });
+                    return answer;
+                });
+    }
+
+    private NodeView view(HostPort address, Link link) throws IOException {
+        if (onlyNodes) {
+            boolean single =
+                    link.attempt("CLUSTER", "NODES") instanceof Link.Refusal refusal
+                            && refusal.text().startsWith("ERR");
+            return new NodeView(address, single ? List.of() : Servers.nodes(link), Map.of());
+        }
+        return link.info().number("cluster_enabled") == 0
+                ? new NodeView(address, List.of(), Map.of())
+                : new NodeView(address, Servers.nodes(link), clusterInfo(link));
+    }
+
+    /// {@return nothing if the server refuses the command, as one without cluster mode does}
+    static Map<String, String> clusterInfo(Link link) throws IOException {
+        Object reply = link.attempt("CLUSTER", "INFO");
+        return reply instanceof Link.Refusal ? Map.of() : Info.parse(reply.toString());
+    }
+
+    /// It does not wait for the open questions, because the lookup of a host name cannot be interrupted.
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}

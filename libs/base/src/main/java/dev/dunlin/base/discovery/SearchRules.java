@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.base.discovery;
+
+import dev.dunlin.base.cluster.ClusterIdentity;
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.discovery.Candidate.Standing;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Decides which addresses to ask, and which node's view describes the cluster. The caller does the asking.
+///
+/// An address proves nothing, because machines are replaced and their addresses are reused. So a remembered address counts only if its
+/// node is in the remembered cluster, and a node counts only if its peers still list it.
+///
+/// Thread: the caller's. An instance is for one search, because it keeps the answers.
+public final class SearchRules {
+    /// The way to the nodes. It keeps the reasons why nodes do not answer, for the caller's message.
+    public interface Network {
+        /// {@return empty if the node does not answer}
+        Optional<NodeView> ask(HostPort address);
+
+        /// Asks the peers of a node at once. {@return the views of those that answer}
+        ///
+        /// @param peers the most important first; it may leave out the last ones
+        /// @param enough says when it may stop waiting, from the views so far and the number of peers that were asked
+        List<NodeView> askPeers(NodeView node, List<HostPort> peers, Enough enough);
+    }
+
+    /// See [Network#askPeers].
+    @FunctionalInterface
+    public interface Enough {
+        boolean test(List<NodeView> views, int asked);
+    }
+
+    /// @param leads peers that may know better, the most promising first
+    private record Verdict(Candidate candidate, List<HostPort> leads) {}
+
+    private final Network network;
+    private final Map<HostPort, Optional<NodeView>> views = new LinkedHashMap<>();
+    private final Map<HostPort, Verdict> verdicts = new HashMap<>();
+
+    public SearchRules(Network network) {
+        this.network = network;
+    }
+
+    /// The first search of a command. {@return the best node; empty if none that answers may be used}
+    ///
+    /// @param clusterId of the only cluster that is wanted; if it is empty, the seeds decide which one is meant
+    /// @param remembered is called only if no seed leads to the cluster
+    public Optional<Candidate> first(
+            List<HostPort> seeds, String clusterId, Supplier<KnownCluster> remembered) {
+        Predicate<Candidate> wanted =
+                found -> clusterId.isEmpty() || clusterId.equals(found.clusterId());
+        Optional<Candidate> ofSeeds = best(seeds, clusterId, wanted);
+        if (ofSeeds.filter(Candidate::isCurrent).isPresent()) {
+            return ofSeeds;
+        }
+        KnownCluster known = remembered.get();
+        Optional<Candidate> ofKnown =
+                clusterId.isEmpty()
+                        ? best(known.addresses(), known.id(), known::includes)
+                        : best(known.addresses(), clusterId, wanted);
+        return Stream.concat(ofSeeds.stream(), ofKnown.stream())
+                .min(Comparator.comparing(Candidate::standing));
+    }
+
+    /// A later search, when the seeds may have left the cluster. {@return the same as [#first]}
+    ///
+    /// Another cluster is accepted only if the last one is gone, and then only through a seed, or if it has most nodes of the last one. The
+    /// same nodes get a new id after a rollback and a second upgrade.
+    public Optional<Candidate> again(KnownCluster last, List<HostPort> seeds) {
+        List<HostPort> all = Stream.concat(last.addresses().stream(), seeds.stream()).toList();
+        if (last.isUnknown()) {
+            return best(all, "", _ -> true);
+        }
+        return best(all, last.id(), last::includes)
+                .filter(Candidate::isCurrent)
+                .or(() -> best(all, "", last::hasMostNodesIn).filter(Candidate::isCurrent))
+                .or(() -> best(seeds, "", _ -> true).filter(Candidate::isCurrent))
+                .or(() ->
+                        best(
+                                all,
+                                "",
+                                found ->
+                                        found.standing() == Standing.BLANK
+                                                || last.includes(found)
+                                                || seeds.contains(found.address())));
+    }
+
+    /// {@return the views of the nodes that have answered, in the order of the questions}
+    public List<NodeView> answers() {
+        return views.values().stream().flatMap(Optional::stream).toList();
+    }
+
+    /// @param clusterId unless it is empty, a node with another one is passed over, so that its peers do not get the login
+    private Optional<Candidate> best(
+            List<HostPort> addresses, String clusterId, Predicate<Candidate> wanted) {
+        var left = new ArrayDeque<>(addresses);
+        var visited = new HashSet<HostPort>();
+        var found = new ArrayList<Candidate>();
+        while (!left.isEmpty()) {
+            HostPort address = left.removeFirst();
+            NodeView view =
+                    visited.add(address)
+                            ? views.computeIfAbsent(address, network::ask).orElse(null)
+                            : null;
+            if (view == null || hasOtherId(view, clusterId)) {
+                continue;
+            }
+            Verdict verdict = verdicts.computeIfAbsent(address, _ -> judge(view));
+            Candidate candidate = verdict.candidate();
+            if (wanted.test(candidate)) {
+                // With the id, even a node that is alone is known to be in the cluster.
+                if (candidate.endsSearch() || (candidate.isCurrent() && !clusterId.isEmpty())) {
+                    return Optional.of(candidate);
+                }
+                found.add(candidate);
+                verdict.leads().reversed().forEach(left::addFirst);
+            }
+        }
+        return found.stream().min(Comparator.comparing(Candidate::standing));
+    }
+
+    private static boolean hasOtherId(NodeView view, String clusterId) {
+        return !clusterId.isEmpty()
+                && view.identity().filter(own -> !own.id().equals(clusterId)).isPresent();
+    }
+
+    private Verdict judge(NodeView node) {
+        List<HostPort> peers = node.peerAddresses();
+        List<NodeView> witnesses =
+                peers.isEmpty()
+                        ? List.of()
+                        : witnesses(
+                                node,
+                                network.askPeers(
+                                        node, peers, (got, asked) -> isDecided(node, got, asked)));
+        witnesses.forEach(witness -> views.putIfAbsent(witness.address(), Optional.of(witness)));
+        var candidate =
+                new Candidate(
+                        node, standing(node, witnesses), identity(node, witnesses).orElse(null));
+        return new Verdict(
+                candidate,
+                witnesses.stream()
+                        .sorted(Comparator.comparing(witness -> witness.lists(node)))
+                        .map(NodeView::address)
+                        .toList());
+    }
+
+    /// It takes a majority, because a member that was away may not know a new one yet, and removed nodes still list each other.
+    private static Standing standing(NodeView node, List<NodeView> witnesses) {
+        if (NodeView.isDeclaredLost(node.clusterInfo())) {
+            return Standing.DECLARED_LOST;
+        }
+        if (node.nodes().isEmpty()) {
+            return Standing.SINGLE_SERVER;
+        }
+        if (node.nodes().size() == 1 && !node.isOnlySurvivor()) {
+            return node.hasSlots() ? Standing.ALONE : Standing.BLANK;
+        }
+        return 2 * listing(node, witnesses) < witnesses.size() ? Standing.REMOVED : Standing.MEMBER;
+    }
+
+    private static boolean isDecided(NodeView node, List<NodeView> answers, int asked) {
+        List<NodeView> witnesses = witnesses(node, answers);
+        long listing = listing(node, witnesses);
+        return identity(node, witnesses).isPresent()
+                && (2 * listing >= asked || 2 * (witnesses.size() - listing) > asked);
+    }
+
+    private static long listing(NodeView node, List<NodeView> witnesses) {
+        return witnesses.stream().filter(witness -> witness.lists(node)).count();
+    }
+
+    private static Optional<ClusterIdentity> identity(NodeView node, List<NodeView> witnesses) {
+        return Stream.concat(Stream.of(node), witnesses.stream())
+                .flatMap(view -> view.identity().stream())
+                .findFirst();
+    }
+
+    /// {@return those of the answers that come from the node's cluster}
+    private static List<NodeView> witnesses(NodeView node, List<NodeView> answers) {
+        return answers.stream()
+                .filter(peer -> !NodeView.isDeclaredLost(peer.clusterInfo()))
+                .filter(peer -> isSameCluster(node, peer))
+                .toList();
+    }
+
+    /// Without ids, it is not enough that the node lists the peer, which may have been reset and put into another cluster since.
+    private static boolean isSameCluster(NodeView node, NodeView peer) {
+        if (node.identity().isPresent() && peer.identity().isPresent()) {
+            return node.identity().get().isSameCluster(peer.identity().get());
+        }
+        return node.lists(peer)
+                && (peer.isOnlySurvivor()
+                        || peer.peers().map(ClusterNode::id).anyMatch(node.nodeIds()::contains));
+    }
+}

@@ -1,0 +1,8 @@
+// SPDX-License-Identifier: Apache-2.0
+/// How every command, follower and control plane finds the node that describes its cluster (ADR 116).
+///
+/// Read [SearchRules] first; then [Leads], what a command knows besides its seeds; then [MemberFiles].
+@NullMarked
+package dev.dunlin.base.discovery;
+
+import org.jspecify.annotations.NullMarked;
