@@ -73,7 +73,7 @@ final class RehearseCommand implements Callable<Integer> {
     private Results.Result work(DataRun run) throws IOException {
         Optional<Servers> servers =
                 cluster.isNamed() ? Optional.of(cluster.servers(session, run)) : Optional.empty();
-        servers.ifPresent(servers -> servers.discovery().askOnlyForNodes());
+        servers.ifPresent(each -> each.discovery().askOnlyForNodes());
         Optional<RehearsalReport> report =
                 servers.map(nodes -> new RehearsalReport(nodes, run.progress()));
         ClusterTag owner = servers.isPresent() ? identity(servers.get()) : ClusterTag.NONE;

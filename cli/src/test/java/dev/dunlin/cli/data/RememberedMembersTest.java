@@ -14,8 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTest
 class RememberedMembersTest {
     private static String run(Path temp, int status, Object... words) {
-        Cli.Result result =
-                new Cli(temp).with("HOME", temp.toString()).run(Programs.words(words));
+        Cli.Result result = new Cli(temp).with("HOME", temp.toString()).run(Programs.words(words));
         assertThat(result.status()).as(result.out() + result.err()).isEqualTo(status);
         return result.out() + result.err();
     }

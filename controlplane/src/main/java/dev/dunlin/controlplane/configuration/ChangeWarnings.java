@@ -7,6 +7,7 @@ import dev.dunlin.base.advice.Advice;
 
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.config.StoredConfiguration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -66,7 +67,9 @@ public record ChangeWarnings(
     private List<String> ofCluster(ConfigItem item) {
         var effects = new ArrayList<String>();
         Optional<String> stored = after.stored().value(item);
-        if (now.stored().isDeleted(item) && !after.stored().isDeleted(item)) {
+        if (!item.equals(StoredConfiguration.NO_REPLICAS)
+                && now.stored().isDeleted(item)
+                && !after.stored().isDeleted(item)) {
             effects.add("was deleted, and this change brings it back");
         }
         if (item.kind() == ConfigItem.Kind.USER

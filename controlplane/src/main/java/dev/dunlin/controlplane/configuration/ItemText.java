@@ -49,7 +49,15 @@ public final class ItemText {
         var words = new StringJoiner("; ");
         StoredConfiguration next = after.stored();
         for (ConfigItem item : next.changedSince(now.stored())) {
-            words.add(text(item.toString()) + newValue(item, after) + oldValue(item, now, after));
+            if (!item.equals(StoredConfiguration.NO_REPLICAS)) {
+                words.add(
+                        text(item.toString()) + newValue(item, after) + oldValue(item, now, after));
+            } else if (next.declaresNoReplicas() != now.stored().declaresNoReplicas()) {
+                words.add(
+                        next.declaresNoReplicas()
+                                ? "the cluster has no replicas on purpose"
+                                : "the cluster is meant to have replicas");
+            }
         }
         return words.length() == 0 ? "no item changes" : words.toString();
     }

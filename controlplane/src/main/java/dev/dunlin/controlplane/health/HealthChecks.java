@@ -361,14 +361,16 @@ public final class HealthChecks {
         }
     }
 
-    /// Some clusters have no replicas at all, on purpose. Others have lost them.
+    /// Some clusters have no replicas at all, on purpose. Others have lost them, which a recovery suggests, unless the operator
+    /// has said otherwise.
     private boolean wantsNoReplicas() {
         return topology.nodes().stream().allMatch(ClusterNode::isPrimary)
                 && down().isEmpty()
-                && topology.nodes().stream()
-                        .flatMap(node -> snapshot.answerOf(node).stream())
-                        .noneMatch(
-                                answer -> answer.clusterInfo().containsKey("cluster_lost_nodes"));
+                && (snapshot.declaresNoReplicas()
+                        || topology.nodes().stream()
+                                .flatMap(node -> snapshot.answerOf(node).stream())
+                                .noneMatch(answer ->
+                                        answer.clusterInfo().containsKey("cluster_lost_nodes")));
     }
 
     private boolean isUp(ClusterNode node) {

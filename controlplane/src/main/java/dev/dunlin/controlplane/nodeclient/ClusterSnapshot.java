@@ -4,10 +4,12 @@ package dev.dunlin.controlplane.nodeclient;
 import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.OpenSlot;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
+import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.controlplane.topology.LastPlace;
 import dev.dunlin.controlplane.topology.Place;
 import java.util.Comparator;
@@ -148,6 +150,16 @@ public record ClusterSnapshot(
                 && answerOf(topology.nodes().getFirst())
                         .filter(answer -> answer.number("cluster_lost_nodes", 0) > 0)
                         .isPresent();
+    }
+
+    /// {@return whether the newest stored configuration says that the cluster has no replicas on purpose} Earlier releases do not show it.
+    public boolean declaresNoReplicas() {
+        return topology.nodes().stream()
+                .map(this::infoOf)
+                .filter(info -> info.containsKey(StoredConfiguration.NO_REPLICAS_FIELD))
+                .max(Comparator.comparingLong(Info::configurationVersion))
+                .filter(info -> Info.number(info, StoredConfiguration.NO_REPLICAS_FIELD, 0) == 1)
+                .isPresent();
     }
 
     /// {@return a member's `INFO`; empty if it did not answer}

@@ -5,6 +5,7 @@ import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.base.advice.Advice;
 
+import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.ProbeResult;
 import dev.dunlin.base.cluster.ProbeResult.Kind;
@@ -88,6 +89,32 @@ final class RestartItems {
                         clusterctl("config set"),
                         ", or write them into redis.conf;"
                                 + " to use those of the file, restart one node at a time"));
+        dumpFiles(check);
+    }
+
+    /// They belong to this item, because a cache skips the one about persistence.
+    private static void dumpFiles(Inspection check) {
+        List<Member> withoutFiles =
+                check.members().stream()
+                        .filter(node ->
+                                Info.number(node.info(), "aof_enabled", 1) == 0
+                                        && Info.number(node.info(), "save_points", 1) == 0)
+                        .toList();
+        boolean hasReplicas =
+                !check.snapshot().topology().nodes().stream().allMatch(ClusterNode::isPrimary);
+        check.failIf(
+                withoutFiles,
+                node -> hasReplicas && node.has("rdb-del-sync-files", "no"),
+                "SYNC_FILE_KEPT",
+                "a full sync leaves a dump file that nothing updates, so a restart can bring back deleted keys",
+                check.setting("rdb-del-sync-files=yes"));
+        check.failIf(
+                withoutFiles,
+                node -> Info.number(node.info(), "rdb_leftover_file", 0) == 1,
+                "LEFTOVER_DUMP_FILE",
+                "a restart would load a dump file that nothing updates, and bring back deleted keys",
+                Remedy.NONE.noting(
+                        "delete the file, dump.rdb by default, from the dir of each named node"));
     }
 
     private static Stream<String> changedSettings(Member node) {

@@ -135,7 +135,7 @@ public final class Changes {
         if (plan.shards().size() == 1 && plan.stepsOf(Step.StoreConfiguration.class).isEmpty()) {
             OneShardPlans.requireVoters(client, nodes, acceptNoFailover);
         }
-        return keep(plan);
+        return keep(replicaDeclaration().atCreation(plan, nodes));
     }
 
     /// A creation that has failed leaves nodes that are not empty. It can go on, and needs no reset.
@@ -161,6 +161,10 @@ public final class Changes {
                         clusterctl("workflow retry", last.id()));
             }
         }
+    }
+
+    ReplicaDeclaration replicaDeclaration() {
+        return new ReplicaDeclaration(new ConfigurationChanges(this));
     }
 
     private VoterSetting voterSetting() {
@@ -239,7 +243,11 @@ public final class Changes {
                         probe,
                         role,
                         RebalanceSlots.withoutDrained(topology, drained(snapshot)));
-        return checkedJoin(plan, snapshot, List.of(probe), copies);
+        return checkedJoin(
+                replicaDeclaration().afterJoin(plan, snapshot, probe),
+                snapshot,
+                List.of(probe),
+                copies);
     }
 
     /// Same as [#checked], for a plan in which these nodes join. They get the durability of the cluster first, and with `copies` its
@@ -286,12 +294,9 @@ public final class Changes {
     /// Plans a cluster of blank nodes whose shards are given, the primary of each first.
     public Plan createShards(List<List<HostPort>> shards, Durability durability) throws Refused {
         var probes = probe(shards.stream().flatMap(List::stream).toList());
+        Plan plan = CreateCluster.plan(probes, PlacementPlanner.given(shards), durability);
         return keep(
-                voterSetting()
-                        .atCreation(
-                                CreateCluster.plan(
-                                        probes, PlacementPlanner.given(shards), durability),
-                                probes));
+                replicaDeclaration().atCreation(voterSetting().atCreation(plan, probes), probes));
     }
 
     /// Plans to give these shards their first slots, after the creation of a lossless cluster was interrupted.
@@ -325,7 +330,11 @@ public final class Changes {
         return checked(
                 new ConfigurationPlans(known, snapshot)
                         .joining(
-                                FillPlace.join(topology, probe, gone, role),
+                                replicaDeclaration()
+                                        .afterJoin(
+                                                FillPlace.join(topology, probe, gone, role),
+                                                snapshot,
+                                                probe),
                                 probe,
                                 copied,
                                 new ConfigurationChanges(this).newest(snapshot)),

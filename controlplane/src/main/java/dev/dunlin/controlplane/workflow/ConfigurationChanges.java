@@ -170,6 +170,11 @@ public final class ConfigurationChanges {
     }
 
     public Plan setSettings(Map<String, String> values) throws Refused {
+        Map<ConfigItem, String> items = settings(values);
+        return plan(now -> now.stored().next(items, List.of()));
+    }
+
+    private static Map<ConfigItem, String> settings(Map<String, String> values) throws Refused {
         var items = new TreeMap<ConfigItem, String>();
         values.forEach((name, value) ->
                 items.put(
@@ -185,12 +190,22 @@ public final class ConfigurationChanges {
                         "put it into each node's redis.conf");
             }
         }
-        return plan(now -> now.stored().next(items, List.of()));
+        return items;
     }
 
     /// Same as [#setSettings], for steps that become a part of another plan.
     Plan setSettingsAsPart(Map<String, String> values) throws Refused {
-        Plan plan = setSettings(values);
+        return asPart(setSettings(values));
+    }
+
+    /// Same, and the version also says whether the cluster has no replicas on purpose.
+    Plan setAsPart(Map<String, String> values, boolean noReplicas) throws Refused {
+        Map<ConfigItem, String> items = settings(values);
+        return asPart(
+                plan(now -> now.stored().next(items, List.of()).declaringNoReplicas(noReplicas)));
+    }
+
+    private static Plan asPart(Plan plan) {
         return plan.withSteps(
                 plan.stepsOf(Step.StoreConfiguration.class).stream()
                         .<Step>map(Step.StoreConfiguration::followingOthers)
@@ -205,7 +220,24 @@ public final class ConfigurationChanges {
         if (stored.value(item).isPresent()) {
             return Optional.empty();
         }
-        StoredConfiguration next = stored.next(Map.of(item, value), List.of());
+        return atCreation(nodes, stored, stored.next(Map.of(item, value), List.of()));
+    }
+
+    /// {@return the same for the declaration that the cluster has no replicas on purpose}
+    Optional<Step> declareAtCreation(List<HostPort> nodes, boolean noReplicas)
+            throws Refused, NodeException {
+        StoredConfiguration stored = commands.stored(nodes.getFirst());
+        return stored.declaresNoReplicas() == noReplicas
+                ? Optional.empty()
+                : atCreation(
+                        nodes,
+                        stored,
+                        stored.next(Map.of(), List.of()).declaringNoReplicas(noReplicas));
+    }
+
+    private Optional<Step> atCreation(
+            List<HostPort> nodes, StoredConfiguration stored, StoredConfiguration next)
+            throws Refused, NodeException {
         var previews = new TreeMap<HostPort, Map<ConfigItem, String>>();
         for (HostPort node : nodes) {
             previews.put(node, commands.check(node, next));
@@ -219,6 +251,12 @@ public final class ConfigurationChanges {
     /// See [UserRules#combine]. A deleted user does not get its passwords back from a node that still has it.
     public Plan setUser(String name, List<String> rules) throws Refused {
         var user = new ConfigItem(ConfigItem.Kind.USER, name);
+        if (user.equals(StoredConfiguration.NO_REPLICAS)) {
+            throw new Refused(
+                    Refused.Code.INVALID,
+                    "the name " + name + " is reserved",
+                    "choose another name");
+        }
         return plan(now ->
                 now.stored()
                         .next(
@@ -429,6 +467,7 @@ public final class ConfigurationChanges {
                     files.keep(now.stored()),
                     files.keep(now.unstored(next)),
                     next.changedSince(now.stored()).stream()
+                            .filter(item -> !item.equals(StoredConfiguration.NO_REPLICAS))
                             .map(ConfigItem::kind)
                             .distinct()
                             .toList(),

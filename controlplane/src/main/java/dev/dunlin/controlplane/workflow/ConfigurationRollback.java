@@ -130,7 +130,8 @@ final class ConfigurationRollback {
         var items = new TreeSet<>(present.entries().keySet());
         items.addAll(earlier.entries().keySet());
         items.addAll(unstored.keySet());
-        items.removeIf(item -> !kinds.contains(item.kind()));
+        items.removeIf(item ->
+                !kinds.contains(item.kind()) || item.equals(StoredConfiguration.NO_REPLICAS));
         for (ConfigItem item : items) {
             Optional<String> value;
             if (earlier.entries().containsKey(item)) {

@@ -23,11 +23,9 @@ import dev.dunlin.controlplane.workflow.plan.Scale;
 import dev.dunlin.controlplane.workflow.plan.SpreadReplicas;
 import dev.dunlin.controlplane.workflow.plan.Step;
 import dev.dunlin.controlplane.workflow.plan.Target;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -171,15 +169,15 @@ public final class Maintenance {
         Plan plan =
                 new ConfigurationPlans(changes.known(), snapshot)
                         .keepingRoles(scale.plan(fresh, settleMs));
-        Optional<String> voters = scale.newVoters();
-        if (voters.isPresent() && !plan.steps().isEmpty()) {
-            var steps = new ArrayList<>(plan.steps());
-            steps.addAll(
-                    new ConfigurationChanges(changes)
-                            .setSettingsAsPart(Map.of(Voting.DIRECTIVE, voters.get()))
-                            .steps());
-            plan = plan.withSteps(steps);
-        }
+        Map<String, String> settings =
+                plan.steps().isEmpty()
+                        ? Map.of()
+                        : scale.newVoters()
+                                .map(voters -> Map.of(Voting.DIRECTIVE, voters))
+                                .orElse(Map.of());
+        plan =
+                changes.replicaDeclaration()
+                        .afterScale(plan, snapshot, fresh, size.replicas(), settings);
         return changes.checkedJoin(plan, snapshot, fresh, true);
     }
 

@@ -186,6 +186,18 @@ class FindingsPageTest {
                             "A restart would change a directive, because of a `CONFIG SET` or an edit of redis.conf.",
                             "To keep the running value, store it with `config set` or write it into redis.conf. To use the file's value, restart one node at a time."),
                     new ChecklistRow(
+                            "SYNC_FILE_KEPT",
+                            "restart",
+                            "WARN",
+                            "A node without persistence keeps the dump file of a full sync, so a restart can bring back deleted keys.",
+                            "Run `config set rdb-del-sync-files=yes`."),
+                    new ChecklistRow(
+                            "LEFTOVER_DUMP_FILE",
+                            "restart",
+                            "WARN",
+                            "A node without persistence has a dump file, which its next start would load.",
+                            "Delete the file from the node's `dir`; see [Running a cache](../operate/cache.md)."),
+                    new ChecklistRow(
                             "AOF_OFF",
                             "persistence",
                             "WARN",
@@ -371,7 +383,7 @@ class FindingsPageTest {
                     row(
                             "WARN; INFO in a cluster without replicas",
                             "No replica can take over if this primary fails.",
-                            "Start the replica, or run `add-node --replica`; see [A node is lost](../runbooks/node-lost.md).");
+                            "Start the replica, or run `add-node --replica`; see [A node is lost](../runbooks/node-lost.md). For a [cache](../operate/cache.md) that needs none, run `scale --replicas 0`.");
             case PRIMARY_WITHOUT_SLOTS ->
                     row("INFO", "A primary owns no slots.", "Run `rebalance`.");
             case SHARED_HOST ->

@@ -164,6 +164,17 @@ class ChecklistTest {
     }
 
     @Test
+    void givenACacheWithoutFiles_whenSyncsLeaveDumps_thenTheRestartItemFails() {
+        info.putAll(pairs("aof_enabled=0 save_points=0 rdb_leftover_file=1"));
+        settings.put("rdb-del-sync-files", "no");
+        assertThat(open()).contains("restart:SYNC_FILE_KEPT", "restart:LEFTOVER_DUMP_FILE");
+
+        settings.put("rdb-del-sync-files", "yes");
+        info.put("rdb_leftover_file", "0");
+        assertThat(open()).isEqualTo("persistence:AOF_OFF");
+    }
+
+    @Test
     void givenNoPassword_whenChecked_thenTheRemedyAddsOneWithoutDowntime() {
         users.set(0, "user default on nopass ~* +@all");
         assertThat(run().stream().flatMap(item -> item.remarks().stream()).filter(Remark::fails))

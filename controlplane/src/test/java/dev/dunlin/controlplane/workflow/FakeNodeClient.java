@@ -8,6 +8,7 @@ import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeClient.MigrationStatus;
@@ -210,6 +211,9 @@ public final class FakeNodeClient implements NodeClient {
                         info.put(
                                 "stored_configuration_version",
                                 Long.toString(node.stored.version()));
+                        info.put(
+                                StoredConfiguration.NO_REPLICAS_FIELD,
+                                node.stored.declaresNoReplicas() ? "1" : "0");
                         node.reportSetAside(info);
                     }
                     long keys = node.data.bySlot.values().stream().mapToLong(Map::size).sum();

@@ -64,6 +64,18 @@ class KnownNodesTest {
     }
 
     @Test
+    void givenARemovedNodeThatBootsAgain_whenItIsTheSeed_thenTheMembersDescribeTheCluster(
+            @TempDir Path temp) throws Exception {
+        FakeCluster cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
+        FakeCluster.Node removed = cluster.at(7006);
+        cluster.nodes.values().stream()
+                .filter(node -> !node.id.equals(removed.id))
+                .forEach(node -> node.known.remove(removed.id));
+
+        assertThat(portsFromSeed(temp, cluster)).containsExactly(7001, 7002, 7003, 7004, 7005);
+    }
+
+    @Test
     void givenASeedThatIsDown_whenRead_thenOnlyNodesThatHaveAnsweredBeforeAreUsed(
             @TempDir Path temp) throws Exception {
         FakeCluster cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();

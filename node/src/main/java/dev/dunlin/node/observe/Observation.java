@@ -34,6 +34,7 @@ public final class Observation {
     private long peakBytes;
     private long startupBytes;
     private long freeDiskBytes = -1;
+    private boolean leftoverDump;
     private boolean warmingUp;
 
     /// @param transport how sockets are watched
@@ -65,6 +66,15 @@ public final class Observation {
 
     public void freeDiskBytes(long bytes) {
         freeDiskBytes = bytes;
+    }
+
+    /// {@return whether a node without persistence has a dump file}
+    public boolean hasLeftoverDump() {
+        return leftoverDump;
+    }
+
+    public void leftoverDump(boolean exists) {
+        leftoverDump = exists;
     }
 
     /// Samples the memory in use, and counters that only rise. Called at each tick.

@@ -11,6 +11,7 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.feed.ChangeFeed;
 import dev.dunlin.node.health.Readiness;
 import dev.dunlin.node.loop.Duties;
+import dev.dunlin.node.persistence.LeftoverDump;
 import org.jspecify.annotations.Nullable;
 
 /// The periodic work of a node.
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread: the duties run on the node's loop.
 final class NodeDuties {
     private final NodeParts parts;
+    private final LeftoverDump leftoverDump = new LeftoverDump();
 
     NodeDuties(NodeParts parts) {
         this.parts = parts;
@@ -91,6 +93,10 @@ final class NodeDuties {
         if (parts.clustered || !parts.settings.get(Directives.REPL_DISKLESS_SYNC)) {
             parts.diskBudget.tick(parts.loop.steadyMs(), parts.background);
             parts.observation.freeDiskBytes(parts.diskBudget.freeBytes());
+        }
+        if (parts.clustered) {
+            parts.observation.leftoverDump(
+                    leftoverDump.tick(parts.loop.steadyMs(), parts.settings, parts.background));
         }
     }
 

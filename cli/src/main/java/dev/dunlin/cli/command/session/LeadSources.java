@@ -121,9 +121,9 @@ final class LeadSources {
                                         : "them in the context " + context.name()));
             }
 
-            /// With typed seeds, as in a container without a writable home, nobody has asked for anything to be remembered.
             @Override
             public void onFileFailure(Path directory, IOException failure) {
+                // A container with typed seeds often has no writable home, and needs none.
                 if (context != null) {
                     noteOnce(
                             "note: cannot remember the members in "

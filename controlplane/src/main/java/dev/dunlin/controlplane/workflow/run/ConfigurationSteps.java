@@ -159,12 +159,17 @@ final class ConfigurationSteps {
                     || newest.equals(next.revertedTo(before))) {
                 return this;
             }
-            if (newest.values().entrySet().containsAll(set.entrySet())) {
+            boolean noReplicas =
+                    (next.declaresNoReplicas() == before.declaresNoReplicas() ? newest : next)
+                            .declaresNoReplicas();
+            if (newest.values().entrySet().containsAll(set.entrySet())
+                    && newest.declaresNoReplicas() == noReplicas) {
                 return new Change(newest, newest);
             }
             return set.keySet().stream()
                             .allMatch(item -> newest.value(item).equals(before.value(item)))
-                    ? new Change(newest, newest.next(set, List.of()))
+                    ? new Change(
+                            newest, newest.next(set, List.of()).declaringNoReplicas(noReplicas))
                     : this;
         }
     }

@@ -45,6 +45,14 @@ public record StoredConfiguration(long version, SortedMap<ConfigItem, Entry> ent
     /// The longest text.
     public static final int BYTES_MAX = 2 << 20;
 
+    /// The line that says that the cluster has no replicas on purpose (ADR 116). It has the form of a deleted user, because that is the only
+    /// line that earlier releases keep and pass on without any effect. They would not start with an unknown setting.
+    public static final ConfigItem NO_REPLICAS =
+            new ConfigItem(ConfigItem.Kind.USER, "dunlin:no-replicas");
+
+    /// The field of INFO that shows [#declaresNoReplicas].
+    public static final String NO_REPLICAS_FIELD = "stored_no_replicas";
+
     private static final String HEADER = "dunlin-configuration 1";
     private static final String DELETED = "reset";
     private static final Pattern PASSWORD = Pattern.compile("(?<=^| )[#><!]\\S*");
@@ -90,6 +98,20 @@ public record StoredConfiguration(long version, SortedMap<ConfigItem, Entry> ent
         return item.kind() == ConfigItem.Kind.USER
                 && entry != null
                 && entry.value().equals(DELETED);
+    }
+
+    public boolean declaresNoReplicas() {
+        return isDeleted(NO_REPLICAS);
+    }
+
+    /// {@return the same version with or without that declaration} Call it on the result of [#next].
+    public StoredConfiguration declaringNoReplicas(boolean declared) {
+        if (declared == declaresNoReplicas()) {
+            return this;
+        }
+        var changed = new TreeMap<>(entries);
+        changed.compute(NO_REPLICAS, (_, _) -> declared ? new Entry(DELETED, version) : null);
+        return new StoredConfiguration(version, changed);
     }
 
     public List<ConfigItem> deletedUsers() {

@@ -26,7 +26,7 @@ public record KnownCluster(String id, Set<NodeId> nodes, List<HostPort> addresse
 
     /// Node ids decide only without a cluster id, because a node keeps its id through CLUSTER RESET SOFT.
     public boolean includes(Candidate found) {
-        return id.isEmpty() || found.identity() == null
+        return (id.isEmpty() || found.identity() == null)
                 ? !Collections.disjoint(nodes, found.view().nodeIds())
                 : id.equals(found.clusterId());
     }

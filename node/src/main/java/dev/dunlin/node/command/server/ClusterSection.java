@@ -4,6 +4,7 @@ package dev.dunlin.node.command.server;
 import dev.dunlin.base.cluster.DataLineage;
 import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.LocalNode;
+import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.base.feed.FeedStatus;
 import dev.dunlin.node.acl.LoginInfo;
 import dev.dunlin.node.backup.ServiceReports;
@@ -61,6 +62,9 @@ public final class ClusterSection {
         text.field(
                         "stored_configuration_version",
                         services.storedConfiguration().current().version())
+                .field(
+                        StoredConfiguration.NO_REPLICAS_FIELD,
+                        services.storedConfiguration().current().declaresNoReplicas())
                 .field("announced_location", settings.get(Directives.CLUSTER_ANNOUNCE_LOCATION))
                 .field("cluster_voters", settings.get(Directives.CLUSTER_VOTERS))
                 .field("data_epoch", data.epoch())
@@ -71,6 +75,7 @@ public final class ClusterSection {
         LoginInfo.write(text, ctx.access().users(), settings);
         text.field("dir_free_bytes", services.observation().freeDiskBytes())
                 .field("save_points", settings.get(Directives.SAVE).size())
+                .field("rdb_leftover_file", services.observation().hasLeftoverDump())
                 .field(LocalNode.FIELD, System.getenv(LocalNode.VARIABLE) != null);
     }
 
