@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.base;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import io.grpc.Status;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -46,7 +50,9 @@ public final class ForeignProgram {
                                         + " server answers there"
                                         + hint(port),
                                 "nothing was changed by this command",
-                                "clusterctl up --control-port PORT with a free port, or --server HOST:PORT of a running control plane"));
+                                Advice.of(
+                                        clusterctl("up --control-port PORT"),
+                                        " with a free port, or --server HOST:PORT of a running control plane")));
             }
         }
         return Optional.empty();

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.options.ChangeOptions;
@@ -73,13 +75,7 @@ final class AcceptLossCommand implements Callable<Integer> {
         try (Connection connection = session.connect(common)) {
             Plan plan = connection.call(c -> c.durability().acceptLoss(request)).getPlan();
             new ChangeFlow(session, connection, common.output, change)
-                    .run(
-                            plan,
-                            "clusterctl accept-data-loss "
-                                    + node
-                                    + (lost.isEmpty() ? "" : " --in-place-of " + lost)
-                                    + (olderCopy ? " --older-copy" : "")
-                                    + " --yes");
+                    .run(plan, clusterctl("accept-data-loss --yes").asTyped());
             return ExitCode.OK.status();
         }
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.options.ChangeOptions;
@@ -90,7 +92,7 @@ final class AddNodeCommand implements Callable<Integer> {
                             address.isEmpty() ? List.of() : List.of(address),
                             1,
                             new ChangeFlow(session, connection, common.output, change).with(warmUp),
-                            command(),
+                            clusterctl("add-node"),
                             addresses -> plan(connection, addresses.getFirst()));
         }
         return ExitCode.OK.status();
@@ -107,14 +109,5 @@ final class AddNodeCommand implements Callable<Integer> {
                         .setOptions(ChangeOptions.planOnly())
                         .build();
         return connection.call(c -> c.nodes().add(request)).getPlan();
-    }
-
-    private String command() {
-        var command = new StringBuilder("clusterctl add-node");
-        command.append(replica && primary.isEmpty() ? " --replica" : "");
-        command.append(primary.isEmpty() ? "" : " --primary " + primary);
-        command.append(rebalance ? " --rebalance" : "");
-        command.append(noCopy ? " --no-copy" : "");
-        return command.toString();
     }
 }

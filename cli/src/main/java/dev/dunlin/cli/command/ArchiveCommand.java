@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.backup.archive.Archiver;
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.backup.server.Servers;
@@ -106,11 +108,11 @@ final class ArchiveCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (end == (place != null)) {
-            throw CliException.usage("name either a PLACE or --end", "clusterctl archive PLACE");
+            throw CliException.usage("name either a PLACE or --end", clusterctl("archive PLACE"));
         }
         if (end && service.isGiven()) {
             throw CliException.usage(
-                    "--end does not take --http-port and --http-bind", "clusterctl archive --end");
+                    "--end does not take --http-port and --http-bind", clusterctl("archive --end"));
         }
         if (!(keepDays > 0
                 && keepDays <= DAYS_MAX
@@ -118,12 +120,12 @@ final class ArchiveCommand implements Callable<Integer> {
                 && baseHours <= 24 * DAYS_MAX)) {
             throw CliException.usage(
                     "--keep-days and --base-hours must be above 0, and at most 100 years",
-                    "clusterctl archive PLACE --keep-days 7");
+                    clusterctl("archive PLACE --keep-days 7"));
         }
         if (!(verifyHours > 0 && verifyHours <= 24 * DAYS_MAX && verifyMegabytes > 0)) {
             throw CliException.usage(
                     "--verify-hours and --verify-rate must be above 0, and the hours at most 100 years",
-                    "clusterctl archive PLACE --verify-hours 24 --verify-rate 32");
+                    clusterctl("archive PLACE --verify-hours 24 --verify-rate 32"));
         }
         return new DataRun(session.terminal()).run(cluster.output, this::work);
     }

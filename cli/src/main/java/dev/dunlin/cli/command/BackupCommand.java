@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.Backup;
 import dev.dunlin.backup.BackupReport;
 import dev.dunlin.backup.Catalog;
@@ -113,12 +117,12 @@ final class BackupCommand implements Callable<Integer> {
         if (Stream.of(list, verify, release != null, prunes).filter(given -> given).count() > 1) {
             throw CliException.usage(
                     "--list, --verify, --release and --keep are mutually exclusive",
-                    "clusterctl backup --help");
+                    clusterctl("backup --help"));
         }
         if (dryRun && !prunes) {
             throw CliException.usage(
                     "--dry-run needs one of the --keep options",
-                    "clusterctl backup PLACE --keep 7 --dry-run");
+                    clusterctl("backup PLACE --keep 7 --dry-run"));
         }
         return new DataRun(session.terminal()).run(cluster.output, this::work);
     }
@@ -157,7 +161,7 @@ final class BackupCommand implements Callable<Integer> {
         RetentionPlan plan =
                 new Pruner(store, run.progress())
                         .preview(keep.retention().orElseThrow(), planned, incidents.report());
-        List<String> warnings = new ArrayList<>(warn(run, incidents.warnings()));
+        List<Advice> warnings = new ArrayList<>(warn(run, incidents.warnings()));
         warnings.addAll(warn(run, RetentionView.warnings(plan)));
         return RetentionView.preview(plan, planned.name(), warnings);
     }
@@ -206,7 +210,7 @@ final class BackupCommand implements Callable<Integer> {
             report(run).made(store.address(""), made);
         }
         run.stateNow(() -> made.stored().address() + " is complete, but older backups are left");
-        List<String> warnings = new ArrayList<>();
+        List<Advice> warnings = new ArrayList<>();
         warnings.addAll(
                 warn(
                         run,
@@ -227,8 +231,10 @@ final class BackupCommand implements Callable<Integer> {
                 List.of(plan.ledger()));
     }
 
-    private static List<String> warn(DataRun run, List<String> warnings) {
-        warnings.forEach(warning -> run.progress().note("warning: " + warning));
+    /// @param found strings, or [Advice]
+    private static List<Advice> warn(DataRun run, List<?> found) {
+        List<Advice> warnings = found.stream().map(Advice::of).toList();
+        warnings.forEach(warning -> run.progress().note(Advice.of("warning: ", warning)));
         return warnings;
     }
 
@@ -265,7 +271,7 @@ final class BackupCommand implements Callable<Integer> {
             return new BackupException(
                     kind,
                     String.valueOf(known.getMessage()),
-                    known.next() + "; if shards are down, --partial saves the others");
+                    Advice.of(known.advice(), "; if shards are down, --partial saves the others"));
         }
         return failure;
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import com.google.protobuf.ByteString;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ClusterLabel;
@@ -111,7 +113,7 @@ final class CallCommand implements Callable<Integer> {
                                 + " of "
                                 + Words.count(nodes.size(), "node"),
                         failed < nodes.size() ? "it has run on the others" : "",
-                        "clusterctl check");
+                        clusterctl("check"));
             }
             return ExitCode.OK.status();
         }
@@ -162,7 +164,7 @@ final class CallCommand implements Callable<Integer> {
             }
         } catch (IOException e) {
             throw CliException.usage(
-                    "standard input cannot be read: " + e.getMessage(), "clusterctl call --help");
+                    "standard input cannot be read: " + e.getMessage(), clusterctl("call --help"));
         }
         if (!buffer.hasRemaining()) {
             throw CliException.usage(

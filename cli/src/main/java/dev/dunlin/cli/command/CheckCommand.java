@@ -138,7 +138,7 @@ final class CheckCommand implements Callable<Integer> {
         }
         if (!skip.isEmpty()) {
             throw CliException.usage(
-                    "--skip needs --production", "clusterctl check --production --skip ITEM");
+                    "--skip needs --production", clusterctl("check --production --skip ITEM"));
         }
         return health();
     }
@@ -147,7 +147,7 @@ final class CheckCommand implements Callable<Integer> {
         if (copies || typed.hasMatchedOption("--fail-on")) {
             throw CliException.usage(
                     "--production takes neither --fail-on nor --copies",
-                    "clusterctl check --production --skip ITEM");
+                    clusterctl("check --production --skip ITEM"));
         }
         try (Connection connection = session.connect(common)) {
             var result =
@@ -158,7 +158,7 @@ final class CheckCommand implements Callable<Integer> {
             if (!names.containsAll(skip)) {
                 throw CliException.usage(
                         "--skip takes only these items: " + String.join(", ", names),
-                        "clusterctl check --help");
+                        clusterctl("check --help"));
             }
             var view = new ChecklistView(result.getItemsList(), skip);
             session.print(common.output, view.text(session.terminal()), view.document());

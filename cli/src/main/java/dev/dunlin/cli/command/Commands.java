@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.session.Session;
@@ -193,7 +195,9 @@ public final class Commands {
                         .paramLabel("NAME")
                         .hidden(hidden)
                         .description(
-                                "The cluster, as stored by clusterctl context. Default: $DUNLIN_CONTEXT. Ignored if an address is given.")
+                                "The cluster, as stored by "
+                                        + commandName("context")
+                                        + ". Default: $DUNLIN_CONTEXT. Ignored if an address is given.")
                         .build());
         if (command.findOption("--seed") != null) {
             command.addOption(

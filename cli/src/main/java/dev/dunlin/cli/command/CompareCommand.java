@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.backup.compare.CompareOptions;
 import dev.dunlin.backup.compare.Comparison;
 import dev.dunlin.backup.compare.Report;
@@ -137,7 +139,7 @@ final class CompareCommand implements Callable<Integer> {
         if (database != null && !source.isGiven()) {
             throw CliException.usage(
                     "--database names a database of another source",
-                    "clusterctl compare --from HOST:PORT --database " + database);
+                    clusterctl("compare --from HOST:PORT --database", database));
         }
         return new CompareOptions(
                 database == null ? null : within("--database", database, 0, Integer.MAX_VALUE),
@@ -154,7 +156,7 @@ final class CompareCommand implements Callable<Integer> {
         if (value < min || value > max) {
             throw CliException.usage(
                     option + " must be " + (value < min ? "at least " + min : "at most " + max),
-                    "clusterctl compare --help");
+                    clusterctl("compare --help"));
         }
         return value;
     }

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.base.ExitCode;
@@ -134,7 +138,9 @@ final class ConfigCommand implements Callable<Integer> {
             if (equals < 1) {
                 throw CliException.usage(
                         "each argument of config set must be NAME=VALUE",
-                        "clusterctl config set 'save=3600 1' (quote a value with spaces)");
+                        Advice.of(
+                                clusterctl("config set", "save=3600 1"),
+                                " (quote a value with spaces)"));
             }
             values.put(argument.substring(0, equals), argument.substring(equals + 1));
         }

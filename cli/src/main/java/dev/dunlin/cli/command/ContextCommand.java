@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.secrets.NodeLogin;
@@ -164,7 +168,9 @@ final class ContextCommand implements Callable<Integer> {
         }
         session.print(
                 format.output,
-                items.isEmpty() ? "No contexts; see clusterctl context --help\n" : table.render(),
+                items.isEmpty()
+                        ? Advice.of("No contexts; see ", clusterctl("context --help"), "\n").text()
+                        : table.render(),
                 Document.list("ContextList", items));
     }
 
@@ -311,7 +317,7 @@ final class ContextCommand implements Callable<Integer> {
     }
 
     private static CliException usage(String what) {
-        return CliException.usage(what, "clusterctl context --help");
+        return CliException.usage(what, clusterctl("context --help"));
     }
 
     private static CliException refused(String what, String next) {

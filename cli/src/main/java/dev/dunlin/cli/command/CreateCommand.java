@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.base.ExitCode;
@@ -88,9 +92,9 @@ final class CreateCommand implements Callable<Integer> {
             var flow = new ChangeFlow(session, connection, format.output, change).with(warmUp);
             Plan.Builder shown = plan.toBuilder();
             name.ifPresent(wanted -> shown.addSteps("name the cluster " + wanted));
-            if (flow.run(shown.build(), "the same with --yes") == ChangeFlow.Outcome.DONE) {
+            if (flow.run(shown.build(), ChangeFlow.SAME_WITH_YES) == ChangeFlow.Outcome.DONE) {
                 name.ifPresent(wanted -> NameOptions.giveToNew(connection, wanted));
-                session.note("next: clusterctl check");
+                session.note(Advice.of("next: ", clusterctl("check")));
             }
         }
         return ExitCode.OK.status();

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ClusterLabel;
 import dev.dunlin.cli.base.ExitCode;
@@ -75,7 +81,7 @@ final class DownCommand implements Callable<Integer> {
                                         ExitCode.NOT_FOUND,
                                         "there is no cluster in " + directory.path(),
                                         "nothing was stopped",
-                                        "clusterctl down --dir DIR"));
+                                        clusterctl("down --dir DIR")));
         session.requireOurs(common, state);
         if (wipe && !yes) {
             approveWipe(directory);
@@ -115,7 +121,7 @@ final class DownCommand implements Callable<Integer> {
         text.append('\n');
         text.append(wiped ? "deleted " : "kept ")
                 .append(directory)
-                .append(wiped ? "\n" : " for the next clusterctl up\n");
+                .append(wiped ? "\n" : " for the next " + commandName("up") + "\n");
         var document = Document.of("ClusterStopped");
         document.put(
                 "status",
@@ -135,7 +141,9 @@ final class DownCommand implements Callable<Integer> {
                 "each ends as soon as it has saved its data; "
                         + directory.resolve(first).resolve(first + ".log")
                         + " shows its progress",
-                "clusterctl down, to wait again (--force kills them: what is not saved is lost)");
+                Advice.of(
+                        clusterctl("down"),
+                        ", to wait again (--force kills them: what is not saved is lost)"));
     }
 
     private void approveWipe(ClusterDirectory directory) {
@@ -153,7 +161,7 @@ final class DownCommand implements Callable<Integer> {
                     ExitCode.NEEDS_APPROVAL,
                     "the data was not deleted: it was not confirmed",
                     "nothing was stopped",
-                    "clusterctl down --wipe --yes");
+                    clusterctl("down --wipe --yes").asTyped());
         }
     }
 }

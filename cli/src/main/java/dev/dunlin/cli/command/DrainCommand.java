@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.options.ChangeOptions;
@@ -64,7 +66,7 @@ final class DrainCommand implements Callable<Integer> {
             new ChangeFlow(session, connection, common.output, change)
                     .run(
                             connection.call(c -> c.maintenance().drain(request)).getPlan(),
-                            "clusterctl drain " + target + " --yes");
+                            clusterctl("drain --yes").asTyped());
         }
         return ExitCode.OK.status();
     }

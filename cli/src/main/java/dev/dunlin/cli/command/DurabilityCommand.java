@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.base.ExitCode;
@@ -95,11 +97,11 @@ final class DurabilityCommand implements Callable<Integer> {
         if (mode != Mode.lossless && (copiesMin != null || strength != null)) {
             throw CliException.usage(
                     "--min-copies and --strength belong to the mode lossless",
-                    "clusterctl durability --help");
+                    clusterctl("durability --help"));
         }
         if (copiesMin != null && copiesMin < 1) {
             throw CliException.usage(
-                    "--min-copies must be at least 1", "clusterctl durability --help");
+                    "--min-copies must be at least 1", clusterctl("durability --help"));
         }
         try (Connection connection = session.connect(common)) {
             if (mode == null) {
@@ -134,14 +136,12 @@ final class DurabilityCommand implements Callable<Integer> {
                         .setOptions(ChangeOptions.planOnly())
                         .build();
         Plan plan = connection.call(c -> c.durability().set(request)).getPlan();
-        String commandWithYes =
-                "clusterctl durability "
-                        + mode
-                        + (copiesMin == null ? "" : " --min-copies " + copiesMin)
-                        + (strength == null ? "" : " --strength " + strength)
-                        + " --yes";
+
         new ChangeFlow(session, connection, common.output, change)
-                .run(plan, commandWithYes, () -> keep(plan.getAppendfsync()));
+                .run(
+                        plan,
+                        clusterctl("durability --yes").asTyped(),
+                        () -> keep(plan.getAppendfsync()));
     }
 
     /// Lets the nodes of the local cluster start with the directives that the plan sets. A node that restarted without its append-only file would lose its data.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.base.ExitCode;
@@ -76,7 +78,7 @@ final class EventsCommand implements Callable<Integer> {
         if (common.seed != null) {
             throw CliException.usage(
                     "events are recorded by a running control plane, and --seed uses none",
-                    "clusterctl events --server HOST:PORT");
+                    clusterctl("events --server HOST:PORT"));
         }
         var request =
                 ListEventsRequest.newBuilder()

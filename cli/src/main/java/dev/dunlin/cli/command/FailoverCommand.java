@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.base.ExitCode;
@@ -63,7 +65,7 @@ final class FailoverCommand implements Callable<Integer> {
         if (force && !acceptDataLoss) {
             throw CliException.usage(
                     "--force loses the writes that the replica has not received",
-                    "clusterctl failover " + node + " --force --accept-data-loss");
+                    clusterctl("failover", node, "--force", "--accept-data-loss").asTyped());
         }
         var request =
                 FailoverRequest.newBuilder()
@@ -75,12 +77,7 @@ final class FailoverCommand implements Callable<Integer> {
             var plan = connection.call(c -> c.failovers().execute(request)).getPlan();
             new ChangeFlow(session, connection, common.output, change)
                     .with(warmUp)
-                    .run(
-                            plan,
-                            "clusterctl failover "
-                                    + node
-                                    + (force ? " --force --accept-data-loss" : "")
-                                    + " --yes");
+                    .run(plan, clusterctl("failover --yes").asTyped());
             return ExitCode.OK.status();
         }
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import com.google.protobuf.ByteString;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Connection;
@@ -172,7 +174,7 @@ final class FunctionCommand implements Callable<Integer> {
                             + file
                             + ": "
                             + (e instanceof NoSuchFileException ? "no such file" : e.getMessage()),
-                    "clusterctl function --help");
+                    clusterctl("function --help"));
         }
         if (bytes.length > FILE_BYTES_MAX) {
             throw CliException.usage(

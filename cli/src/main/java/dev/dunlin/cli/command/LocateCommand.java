@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import com.google.protobuf.ByteString;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Connection;
@@ -56,7 +58,7 @@ final class LocateCommand implements Callable<Integer> {
                         ExitCode.NOT_FOUND,
                         "the key is in slot " + location.getSlot() + ", which has no owner",
                         "",
-                        "clusterctl check");
+                        clusterctl("check"));
             }
             var table = new Table("SLOT", "NODE", "ROLE", "ID", "HEALTH");
             for (Node node : location.getNodesList()) {

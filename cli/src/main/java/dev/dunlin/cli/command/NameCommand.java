@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ClusterLabel;
@@ -57,7 +59,7 @@ final class NameCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (unset && name != null) {
-            throw CliException.usage("--unset takes no name", "clusterctl name --unset");
+            throw CliException.usage("--unset takes no name", clusterctl("name --unset"));
         }
         String wanted = name == null ? "" : NameOptions.requireValid(name);
         try (Connection connection = session.connect(common)) {

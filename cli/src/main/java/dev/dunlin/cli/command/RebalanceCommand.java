@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.base.ExitCode;
@@ -117,7 +119,7 @@ final class RebalanceCommand implements Callable<Integer> {
                 > 1) {
             throw CliException.usage(
                     "--isolate-slot and --spread-replicas go with no other goal",
-                    "clusterctl rebalance --help");
+                    clusterctl("rebalance --help"));
         }
         try (Connection connection = session.connect(common)) {
             if (by == By.ops || by == By.cpu) {
@@ -131,7 +133,8 @@ final class RebalanceCommand implements Callable<Integer> {
                         "nothing was changed",
                         "upgrade the control plane");
             }
-            new ChangeFlow(session, connection, common.output, change).run(plan, commandWithYes());
+            new ChangeFlow(session, connection, common.output, change)
+                    .run(plan, clusterctl("rebalance --yes").asTyped());
             return ExitCode.OK.status();
         }
     }
@@ -160,17 +163,5 @@ final class RebalanceCommand implements Callable<Integer> {
         weights.forEach((node, weight) ->
                 goal.addWeights(Weight.newBuilder().setNode(node).setWeight(weight)));
         return request.setRebalance(goal).build();
-    }
-
-    private String commandWithYes() {
-        var command = new StringBuilder("clusterctl rebalance");
-        command.append(by == By.slots ? "" : " --by " + by);
-        weights.forEach((node, weight) ->
-                command.append(" --weight ").append(node).append('=').append(weight));
-        command.append(threshold == null ? "" : " --threshold " + threshold);
-        command.append(skipEmpty ? " --skip-empty" : "");
-        command.append(isolatedSlot == null ? "" : " --isolate-slot " + isolatedSlot);
-        command.append(spreadReplicas ? " --spread-replicas" : "");
-        return command.append(" --yes").toString();
     }
 }

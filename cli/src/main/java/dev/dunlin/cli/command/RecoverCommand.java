@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
-import dev.dunlin.base.advice.ShellWords;
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Connection;
@@ -102,9 +105,13 @@ final class RecoverCommand implements Callable<Integer> {
         }
         try (Connection connection = session.connect(common)) {
             var flow = new ChangeFlow(session, connection, common.output, change);
-            if (flow.run(plan(connection, flow, 0), commandWithYes()) == ChangeFlow.Outcome.DONE) {
+            if (flow.run(plan(connection, flow, 0), clusterctl("recover --yes").asTyped())
+                    == ChangeFlow.Outcome.DONE) {
                 session.note(
-                        "next: clusterctl check, which names the replicas that are missing now");
+                        Advice.of(
+                                "next: ",
+                                clusterctl("check"),
+                                ", which names the replicas that are missing now"));
             }
             return ExitCode.OK.status();
         }
@@ -114,7 +121,7 @@ final class RecoverCommand implements Callable<Integer> {
         if (from == null && (store.isGiven() || skipMemoryCheck)) {
             throw CliException.usage(
                     "--skip-memory-check and the --s3 options are for --from",
-                    "clusterctl recover --from PLACE");
+                    clusterctl("recover --from PLACE"));
         }
         if (from != null && acceptDataLoss) {
             throw CliException.usage(
@@ -137,14 +144,18 @@ final class RecoverCommand implements Callable<Integer> {
                         "note: every slot has a surviving copy that is not known to be older, so the backup is not used");
                 flow.run(
                         plan.toBuilder().addAllWarnings(missingKeys(place, connection)).build(),
-                        commandWithYes());
+                        clusterctl("recover --yes").asTyped());
                 return ExitCode.OK.status();
             }
             return new DataRun(session.terminal())
                     .run(
                             common.output,
                             run ->
-                                    new BackupRecovery(flow, change, run, commandWithYes())
+                                    new BackupRecovery(
+                                                    flow,
+                                                    change,
+                                                    run,
+                                                    clusterctl("recover --yes").asTyped())
                                             .run(
                                                     plan,
                                                     store.store(
@@ -188,17 +199,21 @@ final class RecoverCommand implements Callable<Integer> {
             return reported;
         }
         String ranges = Words.ranges(slots).replace(" ", ",");
-        String restore =
-                ShellWords.line(
-                        List.of("clusterctl", "restore", place, "--slots", ranges, "--dry-run"));
+
         return List.of(
                 session.terminal()
                         .remedies()
-                        .inText(
-                                "the slots "
-                                        + ranges
-                                        + " are empty, and the backup may have their keys. For an archive, choose a time with --to-time. To count them, run "
-                                        + restore));
+                        .sentence(
+                                Advice.of(
+                                        "the slots "
+                                                + ranges
+                                                + " are empty, and the backup may have their keys. For an archive, choose a time with --to-time. To count them, run ",
+                                        clusterctl(
+                                                "restore",
+                                                place,
+                                                "--slots",
+                                                ranges,
+                                                "--dry-run"))));
     }
 
     /// {@return the plan that compares the survivors with the place}
@@ -267,16 +282,5 @@ final class RecoverCommand implements Callable<Integer> {
             session.note("continuing " + earlier.getId() + ", which is not finished");
             flow.await(earlier);
         }
-    }
-
-    private String commandWithYes() {
-        if (from != null) {
-            return "the same with --yes";
-        }
-        var line =
-                new StringBuilder("clusterctl recover")
-                        .append(acceptDataLoss ? " --accept-data-loss" : "");
-        spares.forEach(spare -> line.append(" --spare ").append(spare));
-        return line + " --yes";
     }
 }

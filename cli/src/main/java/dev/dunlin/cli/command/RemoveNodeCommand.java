@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.options.ChangeOptions;
@@ -82,7 +84,7 @@ final class RemoveNodeCommand implements Callable<Integer> {
                     new ChangeFlow(session, connection, common.output, change)
                             .run(
                                     local.announce(plan, leaving),
-                                    "clusterctl remove-node " + node + " --yes");
+                                    clusterctl("remove-node --yes").asTyped());
             if (outcome == ChangeFlow.Outcome.DONE) {
                 local.stop(leaving);
             }

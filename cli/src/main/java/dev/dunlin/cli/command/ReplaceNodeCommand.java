@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.options.ChangeOptions;
@@ -77,7 +79,7 @@ final class ReplaceNodeCommand implements Callable<Integer> {
                             address.isEmpty() ? List.of() : List.of(address),
                             1,
                             new ChangeFlow(session, connection, common.output, change),
-                            "clusterctl replace-node " + old,
+                            clusterctl("replace-node", old),
                             fresh ->
                                     connection
                                             .call(c ->

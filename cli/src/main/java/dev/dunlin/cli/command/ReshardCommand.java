@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.base.ExitCode;
@@ -82,7 +84,7 @@ final class ReshardCommand implements Callable<Integer> {
                     ExitCode.USAGE,
                     "give either --count N or --slots RANGES",
                     "",
-                    "clusterctl reshard --help");
+                    clusterctl("reshard --help"));
         }
         var goal =
                 ReshardGoal.newBuilder()
@@ -93,14 +95,9 @@ final class ReshardCommand implements Callable<Integer> {
         var request = ProposePlanRequest.newBuilder().setReshard(goal).build();
         try (Connection connection = session.connect(common)) {
             var plan = connection.call(c -> c.plans().propose(request));
-            var yes = new StringBuilder("clusterctl reshard");
-            if (!from.isEmpty()) {
-                yes.append(" --from ").append(String.join(",", from));
-            }
-            yes.append(" --to ").append(to);
-            yes.append(
-                    slots.isEmpty() ? " --count " + count : " --slots " + slots.replace(" ", ""));
-            new ChangeFlow(session, connection, common.output, change).run(plan, yes + " --yes");
+
+            new ChangeFlow(session, connection, common.output, change)
+                    .run(plan, clusterctl("reshard --yes").asTyped());
             return ExitCode.OK.status();
         }
     }
@@ -127,7 +124,7 @@ final class ReshardCommand implements Callable<Integer> {
                     ExitCode.USAGE,
                     "not slots: \"" + part + "\"; wanted numbers from 0 to 16383, as in 0-99,5461",
                     "",
-                    "clusterctl reshard --help");
+                    clusterctl("reshard --help"));
         }
         return ranges;
     }

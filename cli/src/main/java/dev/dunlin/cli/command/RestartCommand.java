@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.base.ExitCode;
@@ -102,7 +106,7 @@ final class RestartCommand implements Callable<Integer> {
         if (change.detach) {
             throw CliException.usage(
                     "restart cannot be detached, because this command restarts the nodes",
-                    "clusterctl restart without --detach");
+                    clusterctl("restart --detach=false").asTyped());
         }
         try (Connection connection = session.connect(common)) {
             ClusterStatus before = status(connection);
@@ -133,7 +137,7 @@ final class RestartCommand implements Callable<Integer> {
                 if (!change.dryRun) {
                     restarts.requirePossible(before.getNodesList());
                 }
-                outcome = flow.run(plan, "the same with --yes");
+                outcome = flow.run(plan, ChangeFlow.SAME_WITH_YES);
             }
             if (outcome == ChangeFlow.Outcome.DONE && common.output == OutputFormat.TABLE) {
                 session.terminal().out().print(versions(restarted, before, status(connection)));
@@ -174,7 +178,11 @@ final class RestartCommand implements Callable<Integer> {
                     ExitCode.FAILED,
                     String.valueOf(e.getMessage()),
                     workflow.getId() + " was cancelled, so no further node is restarted",
-                    "clusterctl check, then clusterctl restart again");
+                    Advice.of(
+                            clusterctl("check"),
+                            ", then ",
+                            clusterctl("restart").asTyped(),
+                            " again"));
         }
     }
 

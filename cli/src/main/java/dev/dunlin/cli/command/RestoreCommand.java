@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.Catalog;
 import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.backup.StoredBackup;
@@ -144,7 +148,7 @@ final class RestoreCommand implements Callable<Integer> {
         if (orEarlier && (time == null || undo != null)) {
             throw CliException.usage(
                     "--or-earlier needs --to-time, and excludes --undo-until",
-                    "clusterctl restore --help");
+                    clusterctl("restore --help"));
         }
         KeyPattern keys = match == null ? null : KeyPatterns.parse(match);
         Load load =
@@ -178,7 +182,10 @@ final class RestoreCommand implements Callable<Integer> {
             throw new BackupException(
                     BackupException.Kind.PRECONDITION,
                     "the backup " + backup.address() + " is partial: it lacks the slots " + missing,
-                    "name another one as PLACE/NAME; clusterctl backup PLACE --list shows all");
+                    Advice.of(
+                            "name another one as PLACE/NAME; ",
+                            clusterctl("backup PLACE --list"),
+                            " shows all"));
         }
         if (!missing.isEmpty()) {
             run.progress()

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.base.ExitCode;
@@ -87,7 +89,7 @@ final class ScaleCommand implements Callable<Integer> {
     public Integer call() {
         if (shards == null && replicas == null) {
             throw CliException.usage(
-                    "scale needs --shards or --replicas", "clusterctl scale --help");
+                    "scale needs --shards or --replicas", clusterctl("scale --help"));
         }
         var size = ClusterSize.newBuilder();
         Optional.ofNullable(shards).ifPresent(size::setShards);
@@ -106,9 +108,7 @@ final class ScaleCommand implements Callable<Integer> {
                             addresses,
                             needed,
                             new ChangeFlow(session, connection, common.output, change).with(warmUp),
-                            "clusterctl scale"
-                                    + (shards == null ? "" : " --shards " + shards)
-                                    + (replicas == null ? "" : " --replicas " + replicas),
+                            clusterctl("scale"),
                             fresh ->
                                     connection
                                             .call(c ->

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.backup.load.KeyChanges;
 import dev.dunlin.backup.load.LoadCounts;
 import dev.dunlin.backup.load.LoadOptions;
@@ -158,7 +160,7 @@ final class SetAsideCommand implements Callable<Integer> {
 
     private static void require(boolean valid, String mistake) {
         if (!valid) {
-            throw CliException.usage(mistake, "clusterctl set-aside --help");
+            throw CliException.usage(mistake, clusterctl("set-aside --help"));
         }
     }
 

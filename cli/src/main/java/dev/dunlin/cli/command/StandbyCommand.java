@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.service.FollowerService;
@@ -183,7 +189,7 @@ final class StandbyCommand implements Callable<Integer> {
                         || acceptSourceUntil.isAfter(Instant.now().plus(CLOCK_AHEAD_MAX)))) {
             throw CliException.usage(
                     "--accept-source-until must be a time of the past, so that it covers no later loss",
-                    "clusterctl standby status prints the time");
+                    Advice.of(clusterctl("standby status"), " prints the time"));
         }
         requireFor(service.isGiven(), "--http-port and --http-bind", Verb.follow);
         requireFor(undo, "--undo", Verb.switchover);
@@ -199,7 +205,7 @@ final class StandbyCommand implements Callable<Integer> {
         requireFor(dryRun, "--dry-run", Verb.switchover, Verb.promote, Verb.rejoin);
         // promote, activate and end ignore --from, so that one file of options serves all verbs.
         if (undo && dryRun) {
-            throw CliException.usage("--undo has no dry run", "clusterctl standby status");
+            throw CliException.usage("--undo has no dry run", clusterctl("standby status"));
         }
         return new DataRun(session.terminal()).run(cluster.output, this::work);
     }
@@ -207,7 +213,7 @@ final class StandbyCommand implements Callable<Integer> {
     private void requireFor(boolean given, String options, Verb... verbs) {
         if (given && !List.of(verbs).contains(verb)) {
             throw CliException.usage(
-                    "standby " + verb + " does not take " + options, "clusterctl standby --help");
+                    "standby " + verb + " does not take " + options, clusterctl("standby --help"));
         }
     }
 
@@ -282,7 +288,7 @@ final class StandbyCommand implements Callable<Integer> {
     private Results.Result status(DataRun run) throws IOException {
         Servers servers = cluster.servers(session, run);
         PairStatus own = PairStatus.read(servers);
-        List<String> warnings = new ArrayList<>(PairWarnings.read(servers, own));
+        List<Advice> warnings = new ArrayList<>(PairWarnings.read(servers, own));
         Optional<PartnerProbe.Answer> other =
                 partner.isGiven() ? askGivenPartner(run) : PartnerProbe.ask(session, own, run);
         if (other.isEmpty()) {
@@ -297,7 +303,7 @@ final class StandbyCommand implements Callable<Integer> {
                         warnings);
         Remedies remedies = other.get().remedies();
         return new Results.Result(
-                remedies.inText(result.text()), remedies.inDocument(result.document()));
+                remedies.sentence(result.table()), remedies.inDocument(result.document()));
     }
 
     private Optional<PartnerProbe.Answer> askGivenPartner(DataRun run) throws IOException {
@@ -322,17 +328,17 @@ final class StandbyCommand implements Callable<Integer> {
             return StandbyResults.switched(
                     Switchover.undo(own, other, run.progress(), run::stateNow));
         }
-        List<String> warnings = new ArrayList<>();
+        List<Advice> warnings = new ArrayList<>();
         Consumer<Switchover.Plan> approval =
                 plan -> {
                     warnings.addAll(plan.warnings());
                     String question =
                             warnings.isEmpty() ? "Continue?" : "Continue with weaker durability?";
-                    String problems =
+                    Advice problems =
                             StandbyResults.warningLines(PairWarnings.read(own, plan.standby()));
                     confirm(
                             run,
-                            (StandbyResults.switchoverPlan(plan) + "\n" + problems).stripTrailing(),
+                            Advice.of(StandbyResults.switchoverPlan(plan), problems),
                             "--yes",
                             question);
                 };
@@ -366,7 +372,9 @@ final class StandbyCommand implements Callable<Integer> {
                     Words.count(status.incompleteSlots(), "slot")
                             + " lack keys, because their copy has not ended",
                     "nothing was changed",
-                    "wait if clusterctl standby follow is still writing them; else add --accept-incomplete, or restore a backup");
+                    "wait if "
+                            + commandName("standby follow")
+                            + " is still writing them; else add --accept-incomplete, or restore a backup");
         }
         confirm(run, StandbyResults.promotionPlan(status), "--accept-data-loss");
     }
@@ -420,12 +428,12 @@ final class StandbyCommand implements Callable<Integer> {
 
     /// Shows a plan on stderr, and throws unless it is approved.
     private void confirm(DataRun run, String plan, String option) {
-        confirm(run, plan, option, "Continue?");
+        confirm(run, Advice.of(plan), option, "Continue?");
     }
 
-    private void confirm(DataRun run, String plan, String option, String question) {
+    private void confirm(DataRun run, Advice plan, String option, String question) {
         ClusterLabel own = cluster.label(session, run);
-        run.progress().note("This cluster: " + own + "\n" + plan);
+        run.progress().note(Advice.of("This cluster: " + own + "\n", plan));
         if (dryRun) {
             throw new PlanShown();
         }

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -110,7 +114,7 @@ final class SupportBundleCommand implements Callable<Integer> {
                     ExitCode.FAILED,
                     "no node could be read",
                     "the bundle has only versions, events and workflows",
-                    "clusterctl check, with the same options, names the cause");
+                    Advice.of(clusterctl("check"), ", with the same options, names the cause"));
         }
         return ExitCode.OK.status();
     }
@@ -131,7 +135,7 @@ final class SupportBundleCommand implements Callable<Integer> {
                     ExitCode.PRECONDITION,
                     file + " exists",
                     "nothing was written",
-                    "clusterctl support-bundle FILE, with a new file");
+                    Advice.of(clusterctl("support-bundle FILE"), ", with a new file"));
         }
         if (!Files.isWritable(file.resolveSibling("."))) {
             throw unwritten(file + ": its directory is missing or not writable");
@@ -215,6 +219,8 @@ final class SupportBundleCommand implements Callable<Integer> {
                 ExitCode.FAILED,
                 "cannot write " + what,
                 "there is no bundle",
-                "clusterctl support-bundle FILE, in a directory that you can write to");
+                Advice.of(
+                        clusterctl("support-bundle FILE"),
+                        ", in a directory that you can write to"));
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.options.ChangeOptions;
@@ -52,7 +54,7 @@ final class UncordonCommand implements Callable<Integer> {
             new ChangeFlow(session, connection, common.output, change)
                     .run(
                             connection.call(c -> c.maintenance().uncordon(request)).getPlan(),
-                            "clusterctl uncordon " + target + " --yes");
+                            clusterctl("uncordon --yes").asTyped());
         }
         return ExitCode.OK.status();
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.options.CommonOptions;
@@ -53,7 +55,7 @@ final class UndoCommand implements Callable<Integer> {
         try (Connection connection = session.connect(common)) {
             var plan = connection.call(c -> c.plans().propose(request));
             new ChangeFlow(session, connection, common.output, change)
-                    .run(plan, "clusterctl undo " + id + " --yes");
+                    .run(plan, clusterctl("undo --yes").asTyped());
             return ExitCode.OK.status();
         }
     }

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
+import dev.dunlin.base.advice.AdvisedCommand;
+
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.base.CliException;
@@ -205,7 +213,7 @@ final class UpCommand implements Callable<Integer> {
             if (!login.user().isEmpty() && !login.user().equals("default")) {
                 throw CliException.usage(
                         "a new cluster has only the user \"default\"",
-                        "clusterctl up without --user and DUNLIN_USER");
+                        Advice.of(clusterctl("up"), " without --user and DUNLIN_USER"));
             }
             secrets.create(PasswordOptions.newPassword(session.terminal(), login));
         } else if (!secrets.exist()) {
@@ -216,7 +224,9 @@ final class UpCommand implements Callable<Integer> {
                     ExitCode.PRECONDITION,
                     "this cluster was made with another password",
                     "nothing was changed",
-                    "clusterctl up without a password (it uses " + secrets.passwordFile() + ")");
+                    Advice.of(
+                            clusterctl("up"),
+                            " without a password (it uses " + secrets.passwordFile() + ")"));
         }
     }
 
@@ -258,28 +268,34 @@ final class UpCommand implements Callable<Integer> {
     }
 
     private void requireEnoughNodes(int replicaCount) {
-        String three = "clusterctl up --shards 1 --replicas 2";
+        AdvisedCommand three = clusterctl("up --shards 1 --replicas 2").asTyped();
         if (replicaCount < REPLICAS_OF_ONE_SHARD && durability == DurabilityCommand.Mode.lossless) {
             throw CliException.usage(
-                    "lossless mode needs 3 nodes as keepers", three + " --durability lossless");
+                    "lossless mode needs 3 nodes as keepers",
+                    three.with("--durability", "lossless"));
         }
         if (replicaCount == 1 && !acceptNoFailover) {
             throw CliException.usage(
                     "two nodes cannot fail over: one node alone is no majority",
-                    three + " (or add --accept-no-failover)");
+                    Advice.of(three, " (or add --accept-no-failover)"));
         }
     }
 
     /// Options of `up` never change an existing cluster, so they have to agree with it.
     private void requireSame(Path directory, ClusterState state) {
-        requireSame(directory, "--shards", shards, state.shards(), "clusterctl add-node");
+        requireSame(directory, "--shards", shards, state.shards(), clusterctl("add-node"));
         requireSame(
                 directory,
                 "--replicas",
                 replicas,
                 state.replicas(),
-                "clusterctl add-node --replica");
-        String other = "clusterctl down --wipe, or clusterctl up --dir DIR for another cluster";
+                clusterctl("add-node --replica"));
+        Advice other =
+                Advice.of(
+                        clusterctl("down --wipe"),
+                        ", or ",
+                        clusterctl("up --dir DIR"),
+                        " for another cluster");
         requireSame(directory, "--port-base", portBase, state.portBase(), other);
         requireSame(directory, "--control-port", controlPort, state.controlPort(), other);
         requireSame(directory, "--node-timeout", nodeTimeoutMs, state.nodeTimeoutMs(), other);
@@ -287,7 +303,7 @@ final class UpCommand implements Callable<Integer> {
     }
 
     private static void requireSame(
-            Path directory, String option, @Nullable Object wanted, Object is, String next) {
+            Path directory, String option, @Nullable Object wanted, Object is, Advice next) {
         if (wanted != null && !wanted.equals(is)) {
             throw new CliException(
                     ExitCode.PRECONDITION,
@@ -371,7 +387,7 @@ final class UpCommand implements Callable<Integer> {
                     ExitCode.PRECONDITION,
                     "the name of this cluster is " + name,
                     "all processes run",
-                    "clusterctl name " + wanted);
+                    clusterctl("name", wanted));
         }
         return status;
     }
@@ -384,7 +400,7 @@ final class UpCommand implements Callable<Integer> {
                     ExitCode.PRECONDITION,
                     "the durability of this cluster is " + mode,
                     "all processes run",
-                    "clusterctl durability " + durability);
+                    clusterctl("durability", durability));
         }
     }
 
@@ -422,7 +438,7 @@ final class UpCommand implements Callable<Integer> {
                         ExitCode.FAILED,
                         "the cluster is not healthy after " + READY_TIMEOUT.toSeconds() + " s",
                         "all processes run",
-                        "clusterctl check");
+                        clusterctl("check"));
             }
             LockSupport.parkNanos(POLL_NS);
         }
@@ -473,7 +489,7 @@ final class UpCommand implements Callable<Integer> {
         text.append("  redis://127.0.0.1:")
                 .append(port)
                 .append("        RedisClusterClient.create(...) of Lettuce\n");
-        text.append("  clusterctl status        control plane at 127.0.0.1:")
+        text.append("  " + commandName("status") + "        control plane at 127.0.0.1:")
                 .append(state.controlPort())
                 .append('\n');
         console.ifPresent(url ->

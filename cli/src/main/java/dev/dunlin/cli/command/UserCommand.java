@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.base.Digests;
@@ -126,7 +130,7 @@ final class UserCommand implements Callable<Integer> {
         if (arguments.stream().anyMatch(rule -> rule.matches("(?s)(.*\\s)?[><].*"))) {
             throw CliException.usage(
                     "a password is not accepted as an argument, because every user of this machine can read command lines",
-                    "clusterctl user set NAME RULES --new-password-file FILE");
+                    clusterctl("user set NAME RULES --new-password-file FILE"));
         }
         var user = SetUser.newBuilder().setName(arguments.getFirst()).addAllRules(rules);
         passwords()
@@ -144,7 +148,7 @@ final class UserCommand implements Callable<Integer> {
                             .orElseThrow(() ->
                                     CliException.usage(
                                             "no password was entered at a terminal",
-                                            "clusterctl user set NAME --new-password-file FILE")));
+                                            clusterctl("user set NAME --new-password-file FILE"))));
         }
         try {
             return passwordFile == null
@@ -154,7 +158,7 @@ final class UserCommand implements Callable<Integer> {
                                     session::note)
                             .all();
         } catch (IOException e) {
-            throw CliException.usage(String.valueOf(e.getMessage()), "clusterctl user --help");
+            throw CliException.usage(String.valueOf(e.getMessage()), clusterctl("user --help"));
         }
     }
 
@@ -172,7 +176,9 @@ final class UserCommand implements Callable<Integer> {
                                 + Words.printable(String.join(", ", left))
                                 + " in their own ACL file or redis.conf",
                         "the user is no longer stored, but can log in with the rules of those files",
-                        "remove it from those files, or clusterctl user set NAME off");
+                        Advice.of(
+                                "remove it from those files, or ",
+                                clusterctl("user set NAME off")));
             }
         }
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.base.ExitCode;
@@ -99,7 +101,7 @@ public final class WorkflowCommand implements Callable<Integer> {
     public Integer call() {
         if (verb != Verb.list && id.isEmpty()) {
             throw new CliException(
-                    ExitCode.USAGE, verb + " needs an ID", "", "clusterctl workflow list");
+                    ExitCode.USAGE, verb + " needs an ID", "", clusterctl("workflow list"));
         }
         if ((verb == Verb.limit) != (slotsPerSecond != null)) {
             throw new CliException(
@@ -108,7 +110,7 @@ public final class WorkflowCommand implements Callable<Integer> {
                             ? "limit needs --slots-per-second N"
                             : "--slots-per-second belongs to limit",
                     "",
-                    "clusterctl workflow limit ID --slots-per-second N");
+                    clusterctl("workflow limit ID --slots-per-second N"));
         }
         id = fullId(id);
         try (Connection connection = session.connect(common)) {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.context;
 
-import dev.dunlin.base.advice.ShellWords;
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.remedy.Route;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -129,10 +129,10 @@ public record Context(String name, String clusterId, Map<String, String> options
 
     /// {@return the command that stores this context again}
     String setCommand(String... more) {
-        var words = new ArrayList<>(List.of("clusterctl", "context", "set", name));
-        words.addAll(new Route(options, false).arguments());
-        words.addAll(List.of(more));
-        return ShellWords.line(words);
+        return clusterctl("context set", name)
+                .with(new Route(options, false).arguments().toArray())
+                .with((Object[]) more)
+                .text();
     }
 
     private static void require(boolean valid, String mistake) {

@@ -79,6 +79,10 @@ public final class DataRun {
         stateNow = text;
     }
 
+    public void stateNow(Advice text) {
+        stateNow = () -> text;
+    }
+
     public void stateNow(String text) {
         stateNow = () -> text;
     }
@@ -111,7 +115,8 @@ public final class DataRun {
             terminal.out()
                     .print(
                             format == OutputFormat.TABLE
-                                    ? terminal.remedies().inText(result.text())
+                                    ? terminal.remedies()
+                                            .inText(terminal.remedies().sentence(result.table()))
                                     : Document.render(
                                             format,
                                             terminal.remedies().inDocument(result.document())));

@@ -74,7 +74,7 @@ public record HistoryResult(
                                 ? "; these are the newest, and --until shows earlier ones"
                                 : "");
         return new Results.Result(
-                Advice.of(table.render() + "\n" + count + "\n", advice(all)).text(), document);
+                Advice.of(table.render() + "\n" + count + "\n", advice(all)), document);
     }
 
     private Map<String, Object> item(WriteSearch.Found write, WriteSearch.Summary all) {

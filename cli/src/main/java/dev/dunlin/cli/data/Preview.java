@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.data;
 
+import dev.dunlin.base.advice.Advice;
+
 import static java.util.Objects.requireNonNull;
 
 import dev.dunlin.backup.ClusterTag;
@@ -74,7 +76,7 @@ public final class Preview implements Approval {
                 new PreviewView(source, target, address, changes, question != null, Instant.now());
         shown = view;
         if (!dryRun) {
-            view.text().lines().forEach(run.progress()::note);
+            run.progress().note(view.text());
         }
     }
 
@@ -127,7 +129,9 @@ public final class Preview implements Approval {
         var document = new LinkedHashMap<>(result.document());
         document.put("preview", view.document());
         return new Results.Result(
-                (dryRun ? view.text() + "\n" : "") + view.withDeletions(result.text(), dryRun),
+                Advice.of(
+                        dryRun ? Advice.of(view.text(), "\n\n") : "",
+                        view.withDeletions(result.text(), dryRun)),
                 document);
     }
 }

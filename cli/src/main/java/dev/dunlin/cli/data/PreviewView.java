@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.data;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.AdvisedCommand;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.backup.load.KeyChanges;
 import dev.dunlin.backup.load.KeyCount;
@@ -30,7 +36,7 @@ record PreviewView(
     private static final String BACKUP_PLACE = "before-load";
     private static final int ID_DIGITS = 8;
 
-    String text() {
+    Advice text() {
         KeyChanges.Difference keys = changes.keys();
         var text =
                 new StringBuilder()
@@ -47,12 +53,10 @@ record PreviewView(
                         .append(keys.kept().count() == 0 ? "" : line("Keep", named(keys.kept())))
                         .append(line("After", named(changes.after())));
         warnings().forEach(warning -> text.append("warning: ").append(warning).append('\n'));
-        if (!backup().isEmpty()) {
-            text.append("To save the target first:\n  ")
-                    .append(String.join(" ", backup()))
-                    .append('\n');
-        }
-        return text.toString();
+        return Advice.of(
+                text.toString().stripTrailing(),
+                backup().map(command -> Advice.of("\nTo save the target first:\n  ", command))
+                        .orElse(Advice.of()));
     }
 
     Map<String, Object> document() {
@@ -71,7 +75,7 @@ record PreviewView(
                 "kept", document(changes.keys().kept()),
                 "keysAfter", document(changes.after()),
                 "warnings", warnings(),
-                "backupArguments", backup());
+                "backupArguments", backup().<Object>map(command -> command).orElse(List.of()));
     }
 
     private static Map<String, Object> document(KeyCount keys) {
@@ -157,7 +161,7 @@ record PreviewView(
                                     : "the archive has no such key at this time")
                             + "; to get lost keys back, restore an earlier time, which the command history finds");
         }
-        if (!backup().isEmpty()) {
+        if (backup().isPresent()) {
             warnings.add(
                     changes.copiedUntil()
                             .map(time ->
@@ -179,14 +183,14 @@ record PreviewView(
 
     /// In the source's own location, the new backup would be the one that the next attempt restores. So would that of another
     /// cluster in a shared location.
-    private List<String> backup() {
+    private Optional<AdvisedCommand> backup() {
         if (!advisesBackup || !changes.mayLoseValues() || changes.equals(KeyChanges.UNKNOWN)) {
-            return List.of();
+            return Optional.empty();
         }
         String place =
                 BACKUP_PLACE + (target.isKnown() ? "-" + target.id().substring(0, ID_DIGITS) : "");
-        return List.of(
-                "clusterctl", "backup", place + (source.name().contains(place + "/") ? "-2" : ""));
+        return Optional.of(
+                clusterctl("backup", place + (source.name().contains(place + "/") ? "-2" : "")));
     }
 
     private Optional<Instant> time() {

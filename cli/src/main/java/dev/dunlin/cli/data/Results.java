@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.data;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.Backup;
 import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.backup.StoredBackup;
@@ -27,12 +31,22 @@ import java.util.TreeMap;
 /// What `backup`, `restore` and `import` print at their end.
 public final class Results {
     /// One result, as text and as a document.
-    public record Result(String text, Map<String, Object> document) {}
+    ///
+    /// @param document its values may be [Advice]
+    public record Result(Advice table, Map<String, Object> document) {
+        public Result(String text, Map<String, Object> document) {
+            this(Advice.of(text), document);
+        }
+
+        public String text() {
+            return table.text();
+        }
+    }
 
     private Results() {}
 
     public static Result made(
-            Backup.Made made, List<String> deleted, List<String> warnings, double seconds)
+            Backup.Made made, List<String> deleted, List<Advice> warnings, double seconds)
             throws IOException {
         StoredBackup backup = made.stored();
         var text =
@@ -262,22 +276,33 @@ public final class Results {
     /// {@return what a failure has left behind}
     ///
     /// @param before that, as long as no data has been written
-    public static String stateOf(Load load, String before) {
+    public static Advice stateOf(Load load, String before) {
         String restart = load.merges() ? "it also has keys of its own" : "--flush starts over";
         return switch (load.state()) {
-            case UNCHANGED -> before;
-            case PARTIAL -> "the target has a part of the data; " + restart;
+            case UNCHANGED -> Advice.of(before);
+            case PARTIAL -> Advice.of("the target has a part of the data; " + restart);
             case PARTIAL_TIMES_HELD ->
-                    "the target has a part of the data, which does not expire; "
-                            + restart
-                            + ", and clusterctl import --release-times keeps it and restores its TTLs";
+                    Advice.of(
+                            "the target has a part of the data, which does not expire; "
+                                    + restart
+                                    + ", and ",
+                            clusterctl("import --release-times"),
+                            " keeps it and restores its TTLs");
             case PARTIAL_SLOTS_HELD ->
-                    "the target has a part of the data, and its clients get LOADING; the same command with --flush starts over, and clusterctl recover --accept-data-loss serves the keys that it has";
+                    Advice.of(
+                            "the target has a part of the data, and its clients get LOADING; the same command with --flush starts over, and ",
+                            clusterctl("recover --accept-data-loss"),
+                            " serves the keys that it has");
             case SLOTS_HELD ->
-                    "the target has all data that was read, but nodes may still answer LOADING; clusterctl recover --accept-data-loss releases the slots with their keys";
+                    Advice.of(
+                            "the target has all data that was read, but nodes may still answer LOADING; ",
+                            clusterctl("recover --accept-data-loss"),
+                            " releases the slots with their keys");
             case TIMES_HELD ->
-                    "the target has all data that was read, but some keys do not expire until you run clusterctl import --release-times";
-            case COMPLETE -> "the target has all data that was read";
+                    Advice.of(
+                            "the target has all data that was read, but some keys do not expire until you run ",
+                            clusterctl("import --release-times"));
+            case COMPLETE -> Advice.of("the target has all data that was read");
         };
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.data;
 
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.retention.Hold;
 import dev.dunlin.base.retention.HoldLedger;
 import dev.dunlin.base.retention.RetentionPlan;
@@ -53,7 +55,7 @@ public final class RetentionView {
     ///
     /// @param planned the name of the backup that was not made
     public static Results.Result preview(
-            RetentionPlan plan, String planned, List<String> warnings) {
+            RetentionPlan plan, String planned, List<Advice> warnings) {
         var table = new Table("NAME", "ACTION", "WHY");
         List<Map<String, Object>> items = new ArrayList<>();
         for (RetentionPlan.Verdict verdict : plan.verdicts()) {

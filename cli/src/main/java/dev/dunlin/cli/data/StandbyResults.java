@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.data;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import java.util.stream.Stream;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.standby.PairStatus;
 import dev.dunlin.backup.standby.RebuildAdvice;
 import dev.dunlin.backup.standby.Rejoin;
@@ -16,14 +22,17 @@ import org.jspecify.annotations.Nullable;
 
 /// What `clusterctl standby` prints.
 public final class StandbyResults {
-    private static final String REJOINED =
-            "This cluster is the standby now. clusterctl standby follow copies the data of the active one.\n";
+    private static final Advice REJOINED =
+            Advice.of(
+                    "This cluster is the standby now. ",
+                    clusterctl("standby follow"),
+                    " copies the data of the active one.\n");
 
     private StandbyResults() {}
 
     /// @param other empty without `--from`, or if that cluster does not answer
     public static Results.Result status(
-            PairStatus own, Optional<PairStatus> other, List<String> warnings) {
+            PairStatus own, Optional<PairStatus> other, List<Advice> warnings) {
         var document = Document.of("Standby");
         var fields = document(own);
         if (!warnings.isEmpty()) {
@@ -31,43 +40,56 @@ public final class StandbyResults {
         }
         document.put("status", fields);
         other.ifPresent(status -> document.put("other", document(status)));
-        Optional<String> rebuild = RebuildAdvice.of(own, other);
+        Optional<Advice> rebuild = RebuildAdvice.of(own, other);
         return new Results.Result(
-                text("This cluster", own)
-                        + rebuild.or(() -> advice(own))
-                                .map(next -> "Next: " + next + "\n")
-                                .orElse("")
-                        + warningLines(warnings)
-                        + other.map(status ->
-                                        "\n"
-                                                + text("The other cluster", status)
-                                                + (rebuild.isPresent()
-                                                        ? ""
-                                                        : adviceForOther(status)))
-                                .orElse(""),
+                Advice.of(
+                        text("This cluster", own).stripTrailing(),
+                        rebuild.or(() -> advice(own))
+                                .map(next -> Advice.of("\nNext: ", next))
+                                .orElse(Advice.of()),
+                        warningLines(warnings),
+                        "\n",
+                        other.map(status ->
+                                        Advice.of(
+                                                "\n" + text("The other cluster", status),
+                                                rebuild.isPresent() ? "" : adviceForOther(status)))
+                                .orElse(Advice.of())),
                 document);
     }
 
-    public static String warningLines(List<String> warnings) {
-        return String.join(
-                "",
-                warnings.stream().map(text -> "warning: " + Words.printable(text) + "\n").toList());
+    /// {@return each warning, after a line break}
+    public static Advice warningLines(List<Advice> warnings) {
+        return Advice.of(
+                warnings.stream()
+                        .flatMap(warning ->
+                                Stream.concat(
+                                        Stream.of("\nwarning: "),
+                                        warning.parts().stream()
+                                                .map(part ->
+                                                        part instanceof Advice.Text(String text)
+                                                                ? Words.printable(text)
+                                                                : part)))
+                        .toArray());
     }
 
     /// {@return commands that are right only for the cluster of this status}
-    private static Optional<String> advice(PairStatus status) {
+    private static Optional<Advice> advice(PairStatus status) {
         return status.isFenced()
                 ? Optional.of(
-                        "clusterctl standby rejoin --from HOST:PORT makes it the standby; standby end makes it independent.")
+                        Advice.of(
+                                clusterctl("standby rejoin --from HOST:PORT"),
+                                " makes it the standby; standby end makes it independent."))
                 : Optional.ofNullable(status.kept()).map(kept -> kept.advice(true));
     }
 
-    private static String adviceForOther(PairStatus status) {
+    private static Advice adviceForOther(PairStatus status) {
         PairStatus.Kept kept = status.kept();
         if (kept != null) {
-            return "Next: " + kept.advice(false) + "\n";
+            return Advice.of("Next: ", kept.advice(false), "\n");
         }
-        return status.isFenced() ? "Next: clusterctl standby status --seed OTHER\n" : "";
+        return status.isFenced()
+                ? Advice.of("Next: ", clusterctl("standby status").forOtherCluster(), "\n")
+                : Advice.of();
     }
 
     private static String text(String subject, PairStatus status) {
@@ -197,24 +219,24 @@ public final class StandbyResults {
         return map;
     }
 
-    public static String switchoverPlan(Switchover.Plan plan) {
+    public static Advice switchoverPlan(Switchover.Plan plan) {
         PairStatus standby = plan.standby();
-        return """
-        Plan: switchover
-          1. The cluster of %s refuses writes.
-          2. This cluster gets its last writes. Its lag is %s.
-          3. This cluster becomes active, and the other one follows it.
-        No write is lost. Clients must then connect to this cluster.\
-        """
+        return Advice.of(
+                """
+                        Plan: switchover
+                  1. The cluster of %s refuses writes.
+                  2. This cluster gets its last writes. Its lag is %s.
+                  3. This cluster becomes active, and the other one follows it.
+                No write is lost. Clients must then connect to this cluster.\
+                """
                         .formatted(
                                 plan.active().shards().getFirst().address(),
-                                standby.lagMs() < 0 ? "unknown" : Words.lag(standby.lagMs()))
-                + String.join(
-                        "", plan.warnings().stream().map(text -> "\nwarning: " + text).toList());
+                                standby.lagMs() < 0 ? "unknown" : Words.lag(standby.lagMs())),
+                warningLines(plan.warnings()));
     }
 
     /// {@return the result of a dry run}
-    public static Results.Result switchoverPlanned(List<String> warnings) {
+    public static Results.Result switchoverPlanned(List<Advice> warnings) {
         var document = Document.of("StandbyPlan");
         document.put("status", Document.map("warnings", warnings));
         return new Results.Result("Nothing was changed\n", document);
@@ -269,13 +291,14 @@ public final class StandbyResults {
         var document = Document.of("Promotion");
         document.put("status", document(status));
         return new Results.Result(
-                "This cluster is active, in generation "
-                        + status.generation()
-                        + ".\n"
-                        + (wasStandby
-                                ? missing(status)
-                                        + "When the old cluster is back, run clusterctl standby rejoin --seed OTHER --save PLACE.\n"
-                                : ""),
+                Advice.of(
+                        "This cluster is active, in generation " + status.generation() + ".\n",
+                        (wasStandby
+                                ? Advice.of(
+                                        missing(status) + "When the old cluster is back, run ",
+                                        clusterctl("standby rejoin --save PLACE").forOtherCluster(),
+                                        ".\n")
+                                : "")),
                 document);
     }
 
@@ -321,24 +344,26 @@ public final class StandbyResults {
                         "slotsWithoutLog",
                         outcome.unknownSlots()));
         return new Results.Result(
-                "Backed up "
-                        + Words.count(outcome.backup().keys(), "key")
-                        + " to "
-                        + outcome.backup().stored().address()
-                        + "\n"
-                        + (outcome.unshipped().isEmpty()
-                                ? ""
-                                : "Saved "
-                                        + Words.count(outcome.commands(), "unshipped command")
-                                        + " in "
-                                        + outcome.unshipped()
-                                        + "\n")
-                        + (outcome.unknownSlots().isEmpty()
-                                ? ""
-                                : "The logs no longer have the unshipped writes of the slots "
-                                        + outcome.unknownSlots()
-                                        + "; only the backup has their result\n")
-                        + REJOINED,
+                Advice.of(
+                        "Backed up "
+                                + Words.count(outcome.backup().keys(), "key")
+                                + " to "
+                                + outcome.backup().stored().address()
+                                + "\n"
+                                + (outcome.unshipped().isEmpty()
+                                        ? ""
+                                        : "Saved "
+                                                + Words.count(
+                                                        outcome.commands(), "unshipped command")
+                                                + " in "
+                                                + outcome.unshipped()
+                                                + "\n")
+                                + (outcome.unknownSlots().isEmpty()
+                                        ? ""
+                                        : "The logs no longer have the unshipped writes of the slots "
+                                                + outcome.unknownSlots()
+                                                + "; only the backup has their result\n"),
+                        REJOINED),
                 document);
     }
 }

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.local;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -149,7 +153,7 @@ public final class ClusterDirectory {
                     ExitCode.FAILED,
                     "cannot use " + path + ": " + e.getMessage(),
                     "nothing was changed",
-                    "clusterctl up --dir DIR (a directory you may write to)");
+                    Advice.of(clusterctl("up --dir DIR"), " (a directory you may write to)"));
         }
     }
 
@@ -173,7 +177,7 @@ public final class ClusterDirectory {
                     ExitCode.NOT_FOUND,
                     "there is no cluster in " + path,
                     "nothing was deleted",
-                    "clusterctl down --wipe --dir DIR");
+                    clusterctl("down --wipe --dir DIR"));
         }
         delete(path);
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.local;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.base.file.AtomicFile;
@@ -49,7 +51,7 @@ public final class ClusterSecrets {
         if (!secret.equals(secret.strip()) || secret.lines().count() != 1) {
             throw CliException.usage(
                     "a password must be one line without leading or trailing spaces",
-                    "clusterctl up --password-file FILE");
+                    clusterctl("up --password-file FILE"));
         }
         byte[] token = new byte[TOKEN_BYTES];
         new SecureRandom().nextBytes(token);

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.local;
 
+import dev.dunlin.base.advice.AdvisedCommand;
+
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.LocalNode;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.base.CliException;
@@ -142,7 +148,7 @@ public final class LocalCluster {
 
     private static CliException usage(String text) {
         return new CliException(
-                ExitCode.USAGE, text, "nothing was started", "clusterctl up --help");
+                ExitCode.USAGE, text, "nothing was started", clusterctl("up --help"));
     }
 
     private static ManagedProcess node(int port, int ports) {
@@ -248,16 +254,19 @@ public final class LocalCluster {
                             + taken.getFirst()
                             + ", but it is in use: an outgoing connection has it, or has just had it (TIME-WAIT)",
                     "nothing was started",
-                    "clusterctl up again in a minute");
+                    Advice.of(clusterctl("up"), " again in a minute"));
         }
         String what =
                 "another program listens on "
                         + (taken.size() == 1 ? "port " : "ports ")
                         + String.join(", ", taken.stream().map(String::valueOf).toList());
-        String otherPorts = "--port-base 7101";
+        AdvisedCommand otherPorts = clusterctl("up --port-base 7101");
         if (taken.equals(List.of(state.controlPort()))) {
             what += ", which the control plane needs" + ForeignProgram.hint(state.controlPort());
-            otherPorts = "--control-port " + (Math.min(state.controlPort(), state.portBase()) - 1);
+            otherPorts =
+                    clusterctl(
+                            "up --control-port",
+                            Math.min(state.controlPort(), state.portBase()) - 1);
         }
         String list = ForeignProgram.listCommand();
         // An existing cluster keeps its ports.
@@ -266,8 +275,11 @@ public final class LocalCluster {
                 what,
                 "nothing was started",
                 directory.load().isPresent()
-                        ? "stop that program (" + list + "), then clusterctl up again"
-                        : "clusterctl up " + otherPorts + " (or stop that program: " + list + ")");
+                        ? Advice.of(
+                                "stop that program (" + list + "), then ",
+                                clusterctl("up"),
+                                " again")
+                        : Advice.of(otherPorts.asTyped(), " (or stop that program: " + list + ")"));
     }
 
     private ManagedProcess startNode(ClusterState state, ManagedProcess process) {
@@ -364,9 +376,12 @@ public final class LocalCluster {
                                 + Processes.tail(log(process)),
                         "the processes that this command started were asked to stop; data is kept in "
                                 + directory.path(),
-                        "read "
-                                + log(process)
-                                + ", then clusterctl up again (or clusterctl down --wipe)");
+                        Advice.of(
+                                "read " + log(process) + ", then ",
+                                clusterctl("up"),
+                                " again (or ",
+                                clusterctl("down --wipe"),
+                                ")"));
             }
             LockSupport.parkNanos(POLL_NS);
         }
@@ -536,7 +551,7 @@ public final class LocalCluster {
                     ExitCode.PRECONDITION,
                     "no free port is left above " + state.portBase(),
                     "nothing was started",
-                    "clusterctl add-node HOST:PORT");
+                    clusterctl("add-node HOST:PORT"));
         }
         return port;
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.local;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.cli.base.CliException;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +56,7 @@ final class OneShardDirectives {
             if (own < 0 || own > Ports.PORT_MAX) {
                 throw CliException.usage(
                         name + " must be a port that leaves room for one port per node",
-                        "clusterctl up --set " + name + "=PORT");
+                        clusterctl("up --set", name + "=PORT"));
             }
             if (Integer.parseInt(first) != 0) {
                 ports.put(name, own);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.remedy;
 
+import java.util.stream.Stream;
+
 import dev.dunlin.base.advice.AdvisedCommand;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -11,8 +13,8 @@ import picocli.CommandLine.ParseResult;
 
 /// The command that the operator has typed, for the advice to repeat it.
 public record TypedCommand(ParseResult typed) {
-    /// {@return the typed arguments with the advised options, which replace those of the same name} Advice for another
-    /// command stays as it is. The route adds the connection options, and the operator chooses the output format anew.
+    /// {@return the typed arguments with the advised options, which replace those of the same name} `--flag=false` removes
+    /// a flag. Advice for another command stays as it is. The route adds the connection options, and the operator chooses the output format anew.
     public AdvisedCommand repeat(AdvisedCommand advised) {
         CommandSpec command = typed.commandSpec();
         if (!command.names().contains(advised.name())) {
@@ -26,14 +28,19 @@ public record TypedCommand(ParseResult typed) {
                 options.addAll(words(option));
             }
         }
-        wanted.options().forEach(options::addAll);
+        wanted.options().stream()
+                .filter(option -> !option.getFirst().endsWith("=false"))
+                .forEach(options::addAll);
         List<String> given =
                 typed.matchedPositionalsSet().stream()
                         .flatMap(parameter -> parameter.originalStringValues().stream())
                         // A single @ would name a file of arguments.
                         .map(value -> value.startsWith("@") ? "@" + value : value)
                         .toList();
-        List<String> parameters = given.isEmpty() ? wanted.parameters() : given;
+        // The advice may add parameters, but the typed ones stay as they were spelled.
+        List<String> parameters =
+                Stream.concat(given.stream(), wanted.parameters().stream().skip(given.size()))
+                        .toList();
         var arguments = new ArrayList<>(List.of(advised.name()));
         if (parameters.stream().anyMatch(value -> value.startsWith("-"))) {
             arguments.addAll(options);

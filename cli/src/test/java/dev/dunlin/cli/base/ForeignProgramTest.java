@@ -36,7 +36,7 @@ class ForeignProgramTest {
             assertThat(result.status()).isEqualTo(ExitCode.UNREACHABLE.status());
             assertThat(result.err())
                     .startsWith("error: " + address + " is not a control plane: an " + protocol)
-                    .contains("next: clusterctl up --control-port")
+                    .contains("next: clusterctl up --control-port ")
                     .hasLineCount(3);
         }
     }
@@ -66,7 +66,7 @@ class ForeignProgramTest {
                             "another program listens on port "
                                     + port
                                     + ", which the control plane needs")
-                    .contains("next: clusterctl up --control-port " + (port - 1));
+                    .contains("next: clusterctl up --port-base ", " --control-port " + (port - 1));
             assertThat(directory.resolve("cluster.json")).doesNotExist();
         }
     }

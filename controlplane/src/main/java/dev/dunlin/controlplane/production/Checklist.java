@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.production;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.health.Finding.Check;
@@ -145,7 +147,7 @@ public final class Checklist {
         }
         return new Item(
                 "health",
-                "clusterctl check has no error, and no warning besides those below",
+                commandName("check") + " has no error, and no warning besides those below",
                 remarks);
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.cluster.BackupStatus;
@@ -50,7 +52,10 @@ public record BackupReport(Servers servers, Progress progress) {
             tell(commands);
         } catch (IOException e) {
             progress.note(
-                    "warning: clusterctl check will not know of this backup: " + e.getMessage());
+                    "warning: "
+                            + commandName("check")
+                            + " will not know of this backup: "
+                            + e.getMessage());
         }
     }
 

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.load.SlotLoad;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
@@ -122,7 +126,10 @@ public final class Catalog {
             throw new BackupException(
                     BackupException.Kind.PRECONDITION,
                     "the backup " + chosen.address() + " is partial: it lacks the slots " + missing,
-                    "name another one as PLACE/NAME; clusterctl backup PLACE --list shows all");
+                    Advice.of(
+                            "name another one as PLACE/NAME; ",
+                            clusterctl("backup PLACE --list"),
+                            " shows all"));
         }
         return chosen;
     }
@@ -201,7 +208,9 @@ public final class Catalog {
             throw new BackupException(
                     BackupException.Kind.NOT_FOUND,
                     "there is no backup in " + store.address(""),
-                    "check the backup location; for the files of a server, use clusterctl import");
+                    Advice.of(
+                            "check the backup location; for the files of a server, use ",
+                            clusterctl("import")));
         }
         StoredBackup newest = all.getLast();
         if (newest.hasData()) {

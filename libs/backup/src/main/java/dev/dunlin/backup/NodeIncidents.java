@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Servers;
@@ -34,7 +38,7 @@ public final class NodeIncidents {
 
     private final List<Incident> incidents = new ArrayList<>();
     private final List<Long> clocksAheadMs = new ArrayList<>();
-    private final List<String> warnings = new ArrayList<>();
+    private final List<Advice> warnings = new ArrayList<>();
     private @Nullable HostPort answering;
 
     private NodeIncidents() {}
@@ -63,7 +67,7 @@ public final class NodeIncidents {
     }
 
     /// {@return what a backup that was just made may lack}
-    public List<String> warnings() {
+    public List<Advice> warnings() {
         return List.copyOf(warnings);
     }
 
@@ -89,10 +93,12 @@ public final class NodeIncidents {
                             "a loss of data on " + node + " at " + time(loss.restartMs())));
             if (!loss.isRoutine()) {
                 warnings.add(
-                        node
-                                + " "
-                                + loss.text()
-                                + ". This backup lacks the lost writes; see clusterctl check");
+                        Advice.of(
+                                node
+                                        + " "
+                                        + loss.text()
+                                        + ". This backup lacks the lost writes; see ",
+                                clusterctl("check")));
             }
         }
         info.fields()
@@ -134,7 +140,8 @@ public final class NodeIncidents {
     }
 
     private void addSilent(String who, IOException failure) {
-        warnings.add("it is not known whether a node has lost data: " + failure.getMessage());
+        warnings.add(
+                Advice.of("it is not known whether a node has lost data: " + failure.getMessage()));
         addOutage(who, who);
     }
 

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
@@ -82,7 +86,7 @@ public final class Pruner {
             throw new BackupException(
                     BackupException.Kind.NOT_FOUND,
                     "no backup named " + name + " is held in " + store.address(""),
-                    "clusterctl backup PLACE --list shows those that are held");
+                    Advice.of(clusterctl("backup PLACE --list"), " shows those that are held"));
         }
     }
 

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.load.ChosenSlots;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Link;
@@ -65,14 +71,18 @@ public record RestartLosses(Servers servers) {
                                                 .slots()
                                                 .isEmpty())) {
                     progress.note(
-                            "warning: DATA_LOST stays, because "
-                                    + node.getKey()
-                                    + " may still lack writes that a copy has; see clusterctl check");
+                            Advice.of(
+                                    "warning: DATA_LOST stays, because "
+                                            + node.getKey()
+                                            + " may still lack writes that a copy has; see ",
+                                    clusterctl("check")));
                 }
             }
         } catch (IOException e) {
             progress.note(
-                    "warning: if clusterctl check reports DATA_LOST, it does not know of this load: "
+                    "warning: if "
+                            + commandName("check")
+                            + " reports DATA_LOST, it does not know of this load: "
                             + e.getMessage());
         }
     }

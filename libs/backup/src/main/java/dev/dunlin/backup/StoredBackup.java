@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.backup.load.Input;
@@ -364,7 +368,10 @@ public final class StoredBackup {
                         + file
                         + " "
                         + why,
-                "name another one as PLACE/NAME; clusterctl backup PLACE --list shows all");
+                Advice.of(
+                        "name another one as PLACE/NAME; ",
+                        clusterctl("backup PLACE --list"),
+                        " shows all"));
     }
 
     private final class ShardInput implements Input {

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.options;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.local.ClusterState;
@@ -54,7 +58,11 @@ public final class DirectiveOptions {
                     ExitCode.PRECONDITION,
                     "directives can be changed only while all nodes are stopped",
                     "nothing was changed",
-                    "clusterctl config set NAME=VALUE (or clusterctl down, then this command again)");
+                    Advice.of(
+                            clusterctl("config set NAME=VALUE"),
+                            " (or ",
+                            clusterctl("down"),
+                            ", then this command again)"));
         }
         return state.withDirectives(directives);
     }
@@ -63,15 +71,18 @@ public final class DirectiveOptions {
         if (!name.matches("[a-z][a-z0-9_-]*") || OWN.contains(name)) {
             throw CliException.usage(
                     "--set cannot change \"" + Words.printable(name) + "\"",
-                    "clusterctl up --help");
+                    clusterctl("up --help"));
         }
         if (name.matches(".*pass|.*password|masterauth|primaryauth|user")) {
             throw CliException.usage(
                     "--set takes no passwords, because every user of this machine can read command lines",
                     name.matches("requirepass|masterauth|primaryauth|user")
-                            ? "clusterctl up --password-file FILE, or --set aclfile=/PATH/FILE"
-                            : "clusterctl up --set include=/PATH/FILE, with the line \"%s PASSWORD\" in that file"
-                                    .formatted(name));
+                            ? Advice.of(
+                                    clusterctl("up --password-file FILE"),
+                                    ", or --set aclfile=/PATH/FILE")
+                            : Advice.of(
+                                    clusterctl("up --set include=/PATH/FILE"),
+                                    ", with the line \"" + name + " PASSWORD\" in that file"));
         }
         return name;
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.options;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.controlplane.v1.ClusterIdentity;
@@ -43,7 +45,7 @@ public final class NameOptions {
                     e.exitCode(),
                     String.valueOf(e.getMessage()),
                     "the cluster runs, but has no name",
-                    "clusterctl name " + name);
+                    clusterctl("name", name));
         }
     }
 

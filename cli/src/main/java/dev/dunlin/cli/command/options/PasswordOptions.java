@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.options;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.base.secrets.Passwords;
 import dev.dunlin.base.secrets.TlsFiles;
@@ -62,7 +64,7 @@ public final class PasswordOptions {
                     ? login.password()
                     : Passwords.readNew(path, terminal::note).all().getFirst();
         } catch (IOException e) {
-            throw CliException.usage(String.valueOf(e.getMessage()), "clusterctl up --help");
+            throw CliException.usage(String.valueOf(e.getMessage()), clusterctl("up --help"));
         }
     }
 

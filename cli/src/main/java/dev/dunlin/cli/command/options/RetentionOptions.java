@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.options;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.base.retention.Retention;
 import dev.dunlin.cli.base.CliException;
 import java.time.Duration;
@@ -54,7 +56,7 @@ public final class RetentionOptions {
                 .anyMatch(value -> value < 0)) {
             throw CliException.usage(
                     "--hold-days and the --keep options cannot be negative",
-                    "clusterctl backup PLACE --keep 7");
+                    clusterctl("backup PLACE --keep 7"));
         }
         if (IntStream.of(keep, days, daily, weekly, monthly).allMatch(value -> value == 0)) {
             return Optional.empty();

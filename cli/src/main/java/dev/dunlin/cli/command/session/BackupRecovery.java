@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.session;
 
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.Catalog;
 import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.archive.PointInTime;
@@ -40,7 +42,7 @@ import java.util.stream.Stream;
 ///
 /// @param commandWithYes the command that repeats this one
 public record BackupRecovery(
-        ChangeFlow flow, ChangeOptions change, DataRun run, String commandWithYes) {
+        ChangeFlow flow, ChangeOptions change, DataRun run, Advice commandWithYes) {
     private static final Duration WAIT = Duration.ofSeconds(30);
 
     /// {@return the Unix time up to which the newest backup or the archive's log has the writes; 0 if the place has neither}

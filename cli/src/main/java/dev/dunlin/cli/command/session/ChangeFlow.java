@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.session;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ClusterLabel;
 import dev.dunlin.cli.base.Connection;
@@ -19,6 +23,9 @@ import java.util.function.Consumer;
 
 /// How every change runs: show the plan, ask for confirmation, start it, follow it.
 public final class ChangeFlow {
+    /// For a command that must not be printed, because its arguments may have a secret, or are many.
+    public static final Advice SAME_WITH_YES = Advice.of("the same with --yes");
+
     private final Session session;
     private final Connection connection;
     private final OutputFormat format;
@@ -60,12 +67,12 @@ public final class ChangeFlow {
     ///
     /// Throws [CliException] when the answer is no, there is no terminal to ask at, or the workflow
     /// does not succeed.
-    public Outcome run(Plan plan, String commandWithYes) {
+    public Outcome run(Plan plan, Advice commandWithYes) {
         return run(plan, commandWithYes, () -> {});
     }
 
     /// Does the same, and runs `approved` just before the workflow starts.
-    public Outcome run(Plan plan, String commandWithYes, Runnable approved) {
+    public Outcome run(Plan plan, Advice commandWithYes, Runnable approved) {
         boolean nothing = plan.getStepsCount() == 0;
         if (options.dryRun || nothing) {
             session.print(
@@ -80,12 +87,11 @@ public final class ChangeFlow {
                     format,
                     session.terminal()
                             .remedies()
-                            .inText(
-                                    "started "
-                                            + started.getId()
-                                            + "; follow it with: clusterctl workflow watch "
-                                            + started.getId()
-                                            + "\n"),
+                            .sentence(
+                                    Advice.of(
+                                            "started " + started.getId() + "; follow it with: ",
+                                            clusterctl("workflow watch", started.getId()),
+                                            "\n")),
                     Document.of(started));
             return Outcome.DETACHED;
         }
@@ -93,7 +99,7 @@ public final class ChangeFlow {
     }
 
     /// Shows the plan and asks, as the options say. Throws [CliException] unless it may be carried out.
-    public void confirm(Plan plan, String commandWithYes) {
+    public void confirm(Plan plan, Advice commandWithYes) {
         if (!options.yes && !costsNothing(plan)) {
             approve(plan, commandWithYes);
         } else if (format == OutputFormat.TABLE) {
@@ -133,7 +139,7 @@ public final class ChangeFlow {
                 && plan.getWarningsCount() == 0;
     }
 
-    private void approve(Plan plan, String commandWithYes) {
+    private void approve(Plan plan, Advice commandWithYes) {
         var terminal = session.terminal();
         if (!terminal.interactive()) {
             session.print(

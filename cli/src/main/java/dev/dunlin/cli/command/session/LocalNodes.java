@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.session;
 
+import dev.dunlin.base.advice.AdvisedCommand;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.options.CommonOptions;
@@ -16,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /// Starts and stops nodes of the local cluster for the commands that add and remove nodes.
 public record LocalNodes(Session session, CommonOptions common) {
@@ -30,7 +33,7 @@ public record LocalNodes(Session session, CommonOptions common) {
     ///
     /// @param purpose what it is needed for
     /// @param instead the command for a cluster that runs elsewhere
-    ClusterState require(String purpose, String instead) {
+    ClusterState require(String purpose, Advice instead) {
         if (session.context().isPresent()) {
             throw CliException.usage(
                     "with a context, there is no local cluster to " + purpose, instead);
@@ -57,7 +60,7 @@ public record LocalNodes(Session session, CommonOptions common) {
     private void join(
             NodeOptions node,
             int count,
-            String instead,
+            Advice instead,
             Function<List<String>, Plan> planning,
             Function<Plan, ChangeFlow.Outcome> running) {
         ClusterState state = require("start a node for", instead);
@@ -141,20 +144,14 @@ public record LocalNodes(Session session, CommonOptions common) {
             List<String> given,
             int needed,
             ChangeFlow flow,
-            String command,
+            AdvisedCommand command,
             Function<List<String>, Plan> planning) {
         var left = new ArrayList<ManagedProcess>();
         Function<Plan, ChangeFlow.Outcome> running =
                 plan -> {
                     List<ManagedProcess> leaving = processesOf(plan.getLeavingAddressesList());
                     ChangeFlow.Outcome outcome =
-                            flow.run(
-                                    announce(plan, leaving),
-                                    command
-                                            + given.stream()
-                                                    .map(address -> " " + address)
-                                                    .collect(Collectors.joining())
-                                            + " --yes");
+                            flow.run(announce(plan, leaving), command.with("--yes").asTyped());
                     left.addAll(outcome == ChangeFlow.Outcome.DONE ? leaving : List.of());
                     return outcome;
                 };
@@ -162,7 +159,9 @@ public record LocalNodes(Session session, CommonOptions common) {
             join(
                     node,
                     needed,
-                    command + " HOST:PORT" + (needed > 1 ? "... (" + needed + " empty nodes)" : ""),
+                    Advice.of(
+                            command.with(needed > 1 ? "HOST:PORT..." : "HOST:PORT").asTyped(),
+                            needed > 1 ? " (" + needed + " empty nodes)" : ""),
                     planning,
                     running);
         } else {

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.session;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.options.NodeOptions;
@@ -29,7 +33,8 @@ public record NodeRestarts(
     /// Addresses come from the nodes, and ssh passes its arguments to another shell. So a host must not look like code or an option.
     private static final Pattern ADDRESS = Pattern.compile("\\[?([\\w:][\\w.:%-]*)]?:(\\d+)");
 
-    private static final String WITH_EXEC = "clusterctl restart --exec COMMAND (see --help)";
+    private static final Advice WITH_EXEC =
+            Advice.of(clusterctl("restart --exec COMMAND").asTyped(), " (see --help)");
 
     /// Throws [CliException] unless these members can be restarted.
     public void requirePossible(List<Node> members) {

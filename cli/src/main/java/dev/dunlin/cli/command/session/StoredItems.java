@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.session;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.base.ExitCode;
@@ -39,7 +41,7 @@ public record StoredItems(
                             + (arguments.size() < min
                                     ? " needs an argument"
                                     : " has too many arguments"),
-                    "clusterctl " + command + " --help");
+                    clusterctl(command, "--help"));
         }
     }
 
@@ -61,7 +63,7 @@ public record StoredItems(
                     "nothing that the nodes share matches "
                             + Words.printable(String.join(" ", patterns)),
                     "",
-                    "clusterctl " + command + " get '*'");
+                    clusterctl(command, "get", "*"));
         }
         session.print(
                 format,
@@ -88,8 +90,7 @@ public record StoredItems(
         var rollBack = RollBack.newBuilder().setKind(kind);
         for (String version : arguments) {
             if (!version.matches("\\d{1,18}")) {
-                throw CliException.usage(
-                        "a version is a number", "clusterctl " + command + " history");
+                throw CliException.usage("a version is a number", clusterctl(command, "history"));
             }
             rollBack.setVersion(Long.parseLong(version));
         }
@@ -112,6 +113,6 @@ public record StoredItems(
                                                         .build()))
                         .getPlan();
         return new ChangeFlow(session, connection, format, options)
-                .run(plan, "the same with --yes");
+                .run(plan, ChangeFlow.SAME_WITH_YES);
     }
 }

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.session;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.base.ExitCode;
@@ -116,21 +120,26 @@ public final class WorkflowWatcher {
     /// runs in this process.
     private Thread detachedNote(Workflow workflow) {
         String id = workflow.getId();
-        String note =
+        Advice note =
                 workflow.getKind().equals("RESTART")
-                        ? "interrupted; the workflow waits for the same clusterctl restart again (to stop it: clusterctl workflow cancel "
-                                + id
-                                + ")"
+                        ? Advice.of(
+                                "interrupted; the workflow waits for the same ",
+                                clusterctl("restart").asTyped(),
+                                " again (to stop it: ",
+                                clusterctl("workflow cancel", id),
+                                ")")
                         : connection.isInProcess()
-                                ? "interrupted; the workflow has stopped. To continue it: clusterctl workflow resume "
-                                        + id
-                                        + " (or cancel)"
-                                : "interrupted; the workflow continues: clusterctl workflow watch "
-                                        + id
-                                        + " (to stop it: clusterctl workflow cancel "
-                                        + id
-                                        + ")";
-        return new Thread(() -> terminal.note("\n" + note), "detached-note");
+                                ? Advice.of(
+                                        "interrupted; the workflow has stopped. To continue it: ",
+                                        clusterctl("workflow resume", id),
+                                        " (or cancel)")
+                                : Advice.of(
+                                        "interrupted; the workflow continues: ",
+                                        clusterctl("workflow watch", id),
+                                        " (to stop it: ",
+                                        clusterctl("workflow cancel", id),
+                                        ")");
+        return new Thread(() -> terminal.note(Advice.of("\n", note)), "detached-note");
     }
 
     private static void removeHook(Thread hook) {
@@ -149,8 +158,8 @@ public final class WorkflowWatcher {
                         ? "it has stopped with this command"
                         : "it is " + Words.state(workflow.getState()) + " and continues",
                 connection.isInProcess() && !workflow.getKind().equals("RESTART")
-                        ? "clusterctl workflow resume " + workflow.getId()
-                        : "clusterctl workflow watch " + workflow.getId());
+                        ? clusterctl("workflow resume", workflow.getId())
+                        : clusterctl("workflow watch", workflow.getId()));
     }
 
     /// Throws [CliException] unless the workflow succeeded.
@@ -160,7 +169,7 @@ public final class WorkflowWatcher {
                     ExitCode.CANCELLED,
                     "workflow " + workflow.getId() + " was cancelled",
                     "what was moved stays moved; no slot is open",
-                    "clusterctl workflow retry " + workflow.getId());
+                    clusterctl("workflow retry", workflow.getId()));
         }
         if (workflow.getState() == WorkflowState.WORKFLOW_STATE_FAILED) {
             var error = workflow.getError();

@@ -55,7 +55,7 @@ public final class RestoreConfigurationOptions {
                                 ExitCode.PRECONDITION,
                                 "the backup " + backup.address() + " has no settings and users",
                                 "nothing was changed",
-                                "clusterctl restore without --with-config and --only-config"));
+                                "the same without --with-config and --only-config"));
     }
 
     /// Shows the plan on stderr, because stdout is for the result of the restore, and carries it out as the options say. {@return it}
@@ -80,7 +80,7 @@ public final class RestoreConfigurationOptions {
                                 connection,
                                 OutputFormat.TABLE,
                                 options)
-                        .run(plan, "the same with --yes");
+                        .run(plan, ChangeFlow.SAME_WITH_YES);
         return plan;
     }
 }

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.transfer;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.archive.PointInTime;
 import dev.dunlin.backup.archive.RestoreTime;
 import dev.dunlin.backup.archive.WriteFilter;
@@ -49,7 +53,7 @@ public final class UndoOptions {
         if (since == null || end == null || !end.isAfter(since) || !(target.merge || onlyMissing)) {
             throw CliException.usage(
                     "an undo needs --to-time TIME, a later --undo-until TIME, and --merge or --only-missing",
-                    "clusterctl history PLACE prints the whole command");
+                    Advice.of(clusterctl("history PLACE"), " prints the whole command"));
         }
         // A pattern also leaves the functions out.
         return new PointInTime.Undo(

@@ -52,7 +52,7 @@ class ChangeFlowTest {
                 var connection = controlPlane.connect()) {
             var flow = new ChangeFlow(session, connection, format, options);
 
-            assertThatThrownBy(() -> flow.run(plan, ""))
+            assertThatThrownBy(() -> flow.run(plan, ChangeFlow.SAME_WITH_YES))
                     .isInstanceOfSatisfying(
                             CliException.class,
                             e -> assertThat(e.exitCode()).isEqualTo(ExitCode.FAILED))

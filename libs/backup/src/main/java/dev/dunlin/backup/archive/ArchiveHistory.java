@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.archive;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.store.Store;
@@ -29,7 +31,7 @@ public final class ArchiveHistory {
             throw new BackupException(
                     BackupException.Kind.PRECONDITION,
                     "the archive has no complete base backup yet",
-                    "see the output of clusterctl archive");
+                    "see the output of " + commandName("archive"));
         }
     }
 

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.archive;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
@@ -185,7 +189,10 @@ public final class ArchiveLog {
         return new BackupException(
                 BackupException.Kind.DAMAGED,
                 "the archive is damaged: " + store.address(LogNames.pathOf(sequence)) + " " + why,
-                "restore an earlier time, or one after the next base; clusterctl backup PLACE --verify names them");
+                Advice.of(
+                        "restore an earlier time, or one after the next base; ",
+                        clusterctl("backup PLACE --verify"),
+                        " names them"));
     }
 
     /// Deletes the earlier segments, and the proposals that are left of them.

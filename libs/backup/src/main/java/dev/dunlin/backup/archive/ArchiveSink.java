@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.archive;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.feed.Change;
 import dev.dunlin.backup.feed.Cursor;
 import dev.dunlin.backup.feed.FeedRules;
@@ -93,8 +97,10 @@ final class ArchiveSink implements Sink {
         long nowMs = System.currentTimeMillis();
         if (!rules.incompleteInSource().isEmpty()) {
             notices.blocked(
-                    "this cluster is a standby whose copy of some slots has not ended,"
-                            + " so these times cannot be restored. Next: clusterctl standby status");
+                    Advice.of(
+                            "this cluster is a standby whose copy of some slots has not ended,"
+                                    + " so these times cannot be restored. Next: ",
+                            clusterctl("standby status")));
         }
         long completeMs = rules.everComplete().equals(SlotSet.ALL) ? rules.timeMs(SlotSet.ALL) : 0;
         index = index.next(writer.sum(), completeMs, Cursor.text(rules.cursors(SlotSet.ALL)));

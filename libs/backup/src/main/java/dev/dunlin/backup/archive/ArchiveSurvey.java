@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.archive;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
 import dev.dunlin.backup.Catalog;
 import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.run.BackupException;
@@ -100,7 +102,7 @@ public final class ArchiveSurvey {
             throw new BackupException(
                     BackupException.Kind.PRECONDITION,
                     "retention has replaced all base backups while they were verified",
-                    "try again, or raise --keep-days of clusterctl archive");
+                    "try again, or raise --keep-days of " + commandName("archive"));
         }
         return Optional.of(
                 new Intact(
@@ -122,7 +124,9 @@ public final class ArchiveSurvey {
         return new BackupException(
                 BackupException.Kind.DAMAGED,
                 describe(index) + (left.isEmpty() ? "; no time can be restored" : ""),
-                "put the objects back if you can; a running clusterctl archive makes a new base where that helps");
+                "put the objects back if you can; a running "
+                        + commandName("archive")
+                        + " makes a new base where that helps");
     }
 
     private record FullSpeed(Progress.Phase phase, Progress quiet) implements DamageSearch.Pace {

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.archive;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.ClusterWatch;
 import dev.dunlin.backup.feed.Cursor;
@@ -111,7 +117,10 @@ public final class Archiver {
                     BackupException.Kind.PRECONDITION,
                     store.address("")
                             + " is the archive of another cluster, or this cluster has lost all its data",
-                    "name a new directory or prefix; clusterctl restore still reads the old one");
+                    Advice.of(
+                            "name a new directory or prefix; ",
+                            clusterctl("restore"),
+                            " still reads the old one"));
         }
     }
 
@@ -122,8 +131,7 @@ public final class Archiver {
             // A source of credentials that is down can look like none at all, and a service must
             // outlast that.
             throw e.kind() == BackupException.Kind.USAGE
-                    ? new BackupException(
-                            BackupException.Kind.FAILED, String.valueOf(e.getMessage()), e.next())
+                    ? new BackupException(BackupException.Kind.FAILED, e.what(), e.advice())
                     : e;
         }
     }
@@ -283,7 +291,8 @@ public final class Archiver {
             long now = log.newestSince(newest);
             boolean grown = now != newest;
             if (grown) {
-                String reason = "another clusterctl archive writes to " + store.address("");
+                String reason =
+                        "another " + commandName("archive") + " writes to " + store.address("");
                 notices.repeated(reason + "; this one takes over when that stops");
                 notices.waiting(reason);
             }

@@ -94,7 +94,7 @@ final class Chore<T> implements Closeable {
                     name,
                     Problem.Kind.ERROR,
                     activity + " fails: " + failure.getMessage(),
-                    failure.next());
+                    failure.advice());
         } else {
             notices.warn(failure);
         }

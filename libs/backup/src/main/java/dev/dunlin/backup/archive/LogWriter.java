@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.archive;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.backup.store.StoreProbe;
@@ -136,7 +138,8 @@ final class LogWriter {
                                         BackupException.Kind.FAILED,
                                         "the store has refused the conditional write of "
                                                 + store.address(path),
-                                        "check the store; if it has changed, restart clusterctl archive"));
+                                        "check the store; if it has changed, restart "
+                                                + commandName("archive")));
         if (!Arrays.equals(stored, object)) {
             throw new DisplacedException();
         }

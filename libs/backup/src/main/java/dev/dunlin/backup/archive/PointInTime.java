@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.archive;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.Catalog;
 import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.feed.Change;
@@ -134,7 +140,10 @@ public final class PointInTime implements Input, Closeable {
             throw new BackupException(
                     e.kind(),
                     String.valueOf(e.getMessage()),
-                    "to load a base backup without the log, name it as PLACE/NAME; clusterctl backup PLACE --list shows the names");
+                    Advice.of(
+                            "to load a base backup without the log, name it as PLACE/NAME; ",
+                            clusterctl("backup PLACE --list"),
+                            " shows the names"));
         }
     }
 
@@ -182,7 +191,7 @@ public final class PointInTime implements Input, Closeable {
                         + (restorable.isEmpty()
                                 ? ": it has no complete base backup yet"
                                 : ": it has " + nearest),
-                "name one of the times that clusterctl backup PLACE --list shows");
+                "name one of the times that " + commandName("backup PLACE --list") + " shows");
     }
 
     private PointInTime download(long newest, Progress progress) throws IOException {

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.archive;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Notices;
 import dev.dunlin.backup.run.Progress;
@@ -112,7 +118,8 @@ final class SelfCheck implements Closeable {
             if (e.kind() != BackupException.Kind.PRECONDITION) {
                 throw e;
             }
-            notices.repeated("warning: some objects are not verified. Next: " + e.next());
+            notices.repeated(
+                    Advice.of("warning: some objects are not verified. Next: ", e.advice()));
             return new Step(Optional.empty(), next);
         }
     }
@@ -138,7 +145,10 @@ final class SelfCheck implements Closeable {
                             + (index.isBroken()
                                     ? ". A new base backup is due"
                                     : ". The newest times can be restored"),
-                    "find what deletes or changes objects there; clusterctl backup PLACE --list shows what is left");
+                    Advice.of(
+                            "find what deletes or changes objects there; ",
+                            clusterctl("backup PLACE --list"),
+                            " shows what is left"));
         } else {
             notices.clear(DAMAGE);
         }
@@ -151,7 +161,7 @@ final class SelfCheck implements Closeable {
                     OVERDUE,
                     Problem.Kind.LIMIT,
                     "the verification of the archive takes longer than --verify-hours, so damage is found later",
-                    "raise --verify-rate or --verify-hours of clusterctl archive");
+                    "raise --verify-rate or --verify-hours of " + commandName("archive"));
         } else {
             notices.clear(OVERDUE);
         }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.archive;
 
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Notices;
 import dev.dunlin.backup.store.Store;
@@ -42,7 +44,7 @@ final class StoreLimits {
                     Problem.Kind.LIMIT,
                     "the store does not delete, so the archive grows without limit: "
                             + failure.getMessage(),
-                    failure.next() + "; or let a lifecycle rule expire old objects");
+                    Advice.of(failure.advice(), "; or let a lifecycle rule expire old objects"));
         }
         return probe;
     }

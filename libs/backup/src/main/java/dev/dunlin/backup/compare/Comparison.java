@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.compare;
 
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
@@ -30,7 +32,7 @@ public final class Comparison {
     private final ReadRate rate;
     private final Findings findings;
     private final CoverageRules coverage = new CoverageRules();
-    private final Set<String> warnings = new LinkedHashSet<>();
+    private final Set<Advice> warnings = new LinkedHashSet<>();
     private long keys;
 
     /// @param source null to compare the primaries of `copy` with their replicas
@@ -172,9 +174,13 @@ public final class Comparison {
         return String.valueOf(failure.getMessage());
     }
 
-    private synchronized void warn(String text) {
+    private void warn(String text) {
+        warn(Advice.of(text));
+    }
+
+    private synchronized void warn(Advice text) {
         if (warnings.size() < WARNINGS_MAX && warnings.add(text)) {
-            progress.note("warning: " + text);
+            progress.note(Advice.of("warning: ", text));
         }
     }
 }

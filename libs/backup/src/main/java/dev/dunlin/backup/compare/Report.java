@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.compare;
 
+import dev.dunlin.base.advice.Advice;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,7 +19,7 @@ public record Report(
         Map<Outcome, Long> counts,
         List<Finding> findings,
         List<Gap> gaps,
-        List<String> warnings) {
+        List<Advice> warnings) {
     /// A key that is not known to be equal.
     ///
     /// @param database that of the source

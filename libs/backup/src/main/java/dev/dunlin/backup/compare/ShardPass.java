@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.compare;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.load.KeyPattern;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
@@ -46,7 +50,7 @@ final class ShardPass {
     private final ReadRate rate;
     private final Findings findings;
     private final Progress progress;
-    private final Consumer<String> warnings;
+    private final Consumer<Advice> warnings;
     private final boolean onlyDunlin;
     private final LongSummaryStatistics clockOffsetsMs;
     private final PriorityQueue<Suspect> suspects =
@@ -64,7 +68,7 @@ final class ShardPass {
             ReadRate rate,
             Findings findings,
             Progress progress,
-            Consumer<String> warnings) {
+            Consumer<Advice> warnings) {
         this.task = task;
         this.source = source;
         this.copy = copy;
@@ -82,9 +86,10 @@ final class ShardPass {
         long skewMs = clockOffsetsMs.getMax() - clockOffsetsMs.getMin();
         if (skewMs > SKEW_WARNING_MS) {
             warnings.accept(
-                    "the clocks of the servers differ by about "
-                            + Math.round(skewMs / 1000.0)
-                            + " s; keys and fields that have expired on one of them are not compared");
+                    Advice.of(
+                            "the clocks of the servers differ by about "
+                                    + Math.round(skewMs / 1000.0)
+                                    + " s; keys and fields that have expired on one of them are not compared"));
         }
         NodeReader node = (task.ofSource() ? source : copy).of(task.slots().next(0));
         for (int database : databases(node)) {
@@ -174,9 +179,12 @@ final class ShardPass {
             keysBySlot[Nodes.slot(keys.get(i))] += first instanceof Reading.Value ? 1 : 0;
             if (isShifted(first) || isShifted(second)) {
                 warnings.accept(
-                        "some TTLs are shifted by an import, and were compared without the shift;"
-                                + " if no import is running, run clusterctl import --release-times"
-                                + (isShifted(first) ? " --seed OTHER" : ""));
+                        Advice.of(
+                                "some TTLs are shifted by an import, and were compared without the shift;"
+                                        + " if no import is running, run ",
+                                isShifted(first)
+                                        ? clusterctl("import --release-times").forOtherCluster()
+                                        : clusterctl("import --release-times")));
             }
             if (!DifferenceRules.between(first, second, options.ttlToleranceMs(), both.horizonMs)
                     .isEmpty()) {

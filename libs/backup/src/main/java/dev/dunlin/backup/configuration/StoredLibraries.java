@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.configuration;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.backup.run.Progress;
@@ -26,7 +30,9 @@ public final class StoredLibraries {
         Optional<StoredConfiguration> stored = new ServerConfiguration(servers, shards).stored();
         if (stored.isEmpty()) {
             progress.note(
-                    "warning: the target's stored configuration cannot be read (it takes +storedconfig|get). If it has function libraries, they may be deleted or replaced now: run clusterctl config sync");
+                    Advice.of(
+                            "warning: the target's stored configuration cannot be read (it takes +storedconfig|get). If it has function libraries, they may be deleted or replaced now: run ",
+                            clusterctl("config sync")));
             return;
         }
         for (var item : stored.get().values().entrySet()) {
@@ -38,7 +44,7 @@ public final class StoredLibraries {
     }
 
     /// {@return what the user must know; empty if all primaries had the library}
-    private static Optional<String> reload(
+    private static Optional<Advice> reload(
             Servers servers, List<Shard> shards, String name, String code) throws IOException {
         String note = null;
         for (Shard shard : shards) {
@@ -64,14 +70,16 @@ public final class StoredLibraries {
                                             code.getBytes(ISO_8859_1)))
                     instanceof Link.Refusal(String why)) {
                 return Optional.of(
-                        "warning: %s refuses the stored function library %s: %s. Remove the cause, then run clusterctl config sync"
-                                .formatted(shard.address(), name, why));
+                        Advice.of(
+                                "warning: %s refuses the stored function library %s: %s. Remove the cause, then run "
+                                        .formatted(shard.address(), name, why),
+                                clusterctl("config sync")));
             }
             note =
                     "the stored function library "
                             + name
                             + " is kept: the data has another version of it, or none";
         }
-        return Optional.ofNullable(note);
+        return Optional.ofNullable(note).map(Advice::of);
     }
 }

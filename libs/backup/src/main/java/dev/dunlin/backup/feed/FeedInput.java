@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.feed;
 
+import dev.dunlin.base.advice.Advice;
+
 import static java.util.Objects.requireNonNull;
 
 import dev.dunlin.backup.log.LogRecord;
@@ -289,11 +291,11 @@ final class FeedInput implements Closeable {
         SlotSet wanted = replaceable();
         // A slot with a key that cannot arrive keeps what it has. The others are copied.
         SlotSet stale = wanted.minus(copy.refusedSlots());
-        String tooLong = copy.refusal(wanted);
+        Advice tooLong = copy.refusal(wanted);
         if (tooLong != null) {
             notices.warn(tooLong);
         }
-        String refusal =
+        Advice refusal =
                 stale.isEmpty() ? null : sink.refusesCopy(rules, stale, copy.keysIn(stale));
         if (refusal != null) {
             notices.warn(refusal);

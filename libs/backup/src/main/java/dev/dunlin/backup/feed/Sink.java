@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.feed;
 
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.load.ValueRebuild;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedState;
@@ -45,7 +47,7 @@ public interface Sink {
     }
 
     /// {@return why these slots must not be replaced by a snapshot with so many keys, or null}
-    default @Nullable String refusesCopy(FeedRules rules, SlotSet slots, long keys)
+    default @Nullable Advice refusesCopy(FeedRules rules, SlotSet slots, long keys)
             throws IOException {
         return null;
     }

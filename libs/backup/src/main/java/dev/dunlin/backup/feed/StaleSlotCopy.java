@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.feed;
 
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.load.ValueRebuild;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Notices;
@@ -147,17 +149,16 @@ final class StaleSlotCopy implements Closeable {
     }
 
     /// {@return what the operator must know if some of these slots are among the [#refusedSlots], or null}
-    @Nullable String refusal(SlotSet slots) throws IOException {
+    @Nullable Advice refusal(SlotSet slots) throws IOException {
         SlotSet refused = slots.intersect(refusedSlots());
         BackupException first = download.result().refusals().get(refused.next(0));
         return first == null
                 ? null
-                : "the slots "
-                        + refused
-                        + " are not copied, because "
-                        + first.getMessage()
-                        + ". Next: "
-                        + first.next();
+                : Advice.of(
+                        "the slots " + refused + " are not copied, because ",
+                        first.what(),
+                        ". Next: ",
+                        first.advice());
     }
 
     /// {@return where in the log the snapshot was taken; null until it is downloaded} Throws if that has failed.

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.BlockInput;
 import dev.dunlin.backup.run.GzipInput;
@@ -106,7 +110,9 @@ public final class FileInput implements Input {
                 throw new BackupException(
                         BackupException.Kind.NOT_FOUND,
                         folder + " does not have exactly one manifest of an append-only file",
-                        "name the dump.rdb, appendonlydir or manifest itself; for a backup, use clusterctl restore");
+                        Advice.of(
+                                "name the dump.rdb, appendonlydir or manifest itself; for a backup, use ",
+                                clusterctl("restore")));
             }
             return found.getFirst();
         }

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
+import static dev.dunlin.base.advice.Advice.commandName;
+
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
@@ -104,10 +110,14 @@ final class Hold {
                         BackupException.Kind.PRECONDITION,
                         "the slots "
                                 + held
-                                + " of the target are held by clusterctl "
-                                + (SlotHold.isOfRestore(info) ? "restore" : "recover --from")
+                                + " of the target are held by "
+                                + commandName(
+                                        SlotHold.isOfRestore(info) ? "restore" : "recover --from")
                                 + ", which is running or was interrupted",
-                        "let that command finish, or run it again; clusterctl check has the details");
+                        Advice.of(
+                                "let that command finish, or run it again; ",
+                                clusterctl("check"),
+                                " has the details"));
             }
         }
     }
@@ -154,7 +164,10 @@ final class Hold {
         } catch (IOException e) {
             cause.addSuppressed(e);
             progress.note(
-                    "warning: slots may still be held; run clusterctl check: " + e.getMessage());
+                    Advice.of(
+                            "warning: slots may still be held; run ",
+                            clusterctl("check"),
+                            ": " + e.getMessage()));
         }
     }
 
@@ -176,10 +189,10 @@ final class Hold {
                     release(impatient, node, serial);
                 } catch (BackupException e) {
                     progress.note(
-                            "warning: "
-                                    + node
-                                    + " still holds the slots, until you run clusterctl recover: "
-                                    + e.getMessage());
+                            Advice.of(
+                                    "warning: " + node + " still holds the slots, until you run ",
+                                    clusterctl("recover"),
+                                    ": " + e.getMessage()));
                 }
             }
         }

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.configuration.StoredLibraries;
 import dev.dunlin.backup.load.MemoryCheck.Purpose;
 import dev.dunlin.backup.run.BackupException;
@@ -149,7 +153,9 @@ public final class Load {
                     "warning: clients see the keys arrive, because the slots cannot be held. That takes Dunlin nodes, and the right +cluster|durability");
         } else if (hold.isPossible() && hold.isFollowed()) {
             progress.note(
-                    "note: the cluster's archive or standby copies the slots again after the restore. A standby that would lose keys may wait for your decision; see clusterctl standby status");
+                    Advice.of(
+                            "note: the cluster's archive or standby copies the slots again after the restore. A standby that would lose keys may wait for your decision; see ",
+                            clusterctl("standby status")));
         }
     }
 
@@ -389,8 +395,10 @@ public final class Load {
         if (shifts) {
             ExpiryRestorer.check(target);
             progress.note(
-                    "note: any TTLs are shifted until the end, because the target is no Dunlin of this release, or the user lacks +changefeed|apply."
-                            + " If the import is killed, run clusterctl import --release-times");
+                    Advice.of(
+                            "note: any TTLs are shifted until the end, because the target is no Dunlin of this release, or the user lacks +changefeed|apply."
+                                    + " If the import is killed, run ",
+                            clusterctl("import --release-times")));
         } else {
             target = target.greetedWith(ExpiryHold.SEE_EXPIRED);
         }

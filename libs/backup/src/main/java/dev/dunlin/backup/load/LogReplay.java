@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.backup.log.CommandText;
@@ -294,8 +298,10 @@ public final class LogReplay {
                         + " of "
                         + input.name()
                         + " has keys in different slots, which the target does not allow",
-                "import into one shard with a primary port (clusterctl up --shards 1), or "
-                        + SNAPSHOT_INSTEAD);
+                Advice.of(
+                        "import into one shard with a primary port (",
+                        clusterctl("up --shards 1"),
+                        "), or " + SNAPSHOT_INSTEAD));
     }
 
     private void sendToAll(int selected, List<byte[]> command) throws IOException {

@@ -93,7 +93,7 @@ final class ShardFollowers implements Closeable {
                     ? new BackupException(
                             BackupException.Kind.UNSETTLED,
                             String.valueOf(e.getMessage()),
-                            e.next())
+                            e.advice())
                     : e;
         }
     }

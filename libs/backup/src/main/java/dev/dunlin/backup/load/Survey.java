@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import dev.dunlin.base.advice.AdvisedCommand;
+
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
@@ -148,7 +150,8 @@ public final class Survey {
         try (Link link = source.connect(shard.address())) {
             Tracking.subscribe(link);
         } catch (BackupException e) {
-            noTracking = "--scan cannot --follow this source: " + e.getMessage() + "; " + e.next();
+            noTracking =
+                    "--scan cannot --follow this source: " + e.getMessage() + "; " + nextStep(e);
         }
     }
 
@@ -177,9 +180,14 @@ public final class Survey {
         }
     }
 
+    /// A report is plain text, and may be about several sources. So the operator names the one that a command is for.
+    private static String nextStep(BackupException e) {
+        return e.advice().mapCommands(AdvisedCommand::forUnknownCluster).text();
+    }
+
     private void note(BackupException e) {
         complete = false;
-        obstacles.add("the data was not read to its end: " + e.getMessage() + "; " + e.next());
+        obstacles.add("the data was not read to its end: " + e.getMessage() + "; " + nextStep(e));
     }
 
     /// {@return what would be refused or lost, each with the next step}

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.run;
 
+import java.util.List;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.service.Problem;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,13 +32,21 @@ public final class Notices {
     }
 
     public void info(String line) {
-        progress.note(Instant.now().truncatedTo(ChronoUnit.MILLIS) + " " + line);
+        info(Advice.of(line));
+    }
+
+    private void info(Advice line) {
+        progress.note(Advice.of(Instant.now().truncatedTo(ChronoUnit.MILLIS), " ", line));
     }
 
     /// Same as [#info], unless the line has been shown lately.
-    public synchronized void repeated(String line) {
+    public void repeated(String line) {
+        repeated(Advice.of(line));
+    }
+
+    public synchronized void repeated(Advice line) {
         shownNs.values().removeIf(ns -> System.nanoTime() - ns > REPEAT_PERIOD.toNanos());
-        if (shownNs.putIfAbsent(line, System.nanoTime()) == null) {
+        if (shownNs.putIfAbsent(line.text(), System.nanoTime()) == null) {
             info(line);
         }
     }
@@ -44,28 +56,44 @@ public final class Notices {
         BackupException known = BackupException.of(failure);
         rules.failed(known.problem(), known.mayPass(), nowMs());
         repeated(
-                "warning: "
-                        + known.getMessage()
-                        + (known.mayPass() ? "" : ". Next: " + known.next()));
+                Advice.of(
+                        "warning: ",
+                        known.what(),
+                        known.mayPass() ? "" : Advice.of(". Next: ", known.advice())));
     }
 
     /// Same, with a text that includes the next step.
     public void warn(String what) {
+        warn(Advice.of(what));
+    }
+
+    public void warn(Advice what) {
         failed("warning: ", what);
     }
 
     /// The work cannot go on until something else changes.
-    public void blocked(String reason) {
+    public void blocked(Advice reason) {
         failed("waiting: ", reason);
     }
 
-    private synchronized void failed(String prefix, String text) {
-        String[] parts = text.split("\\.? Next: ", 2);
-        rules.failed(
-                new Problem(Problem.Kind.ERROR, parts[0], parts.length > 1 ? parts[1] : ""),
-                false,
-                nowMs());
-        repeated(prefix + text);
+    private synchronized void failed(String prefix, Advice text) {
+        rules.failed(problemOf(text), false, nowMs());
+        repeated(Advice.of(prefix, text));
+    }
+
+    /// A report has the next step in a field of its own.
+    private static Problem problemOf(Advice text) {
+        List<Advice> parts = text.parts();
+        for (int i = 0; i < parts.size(); i++) {
+            String[] halves = parts.get(i).text().split("\\.? Next: ", 2);
+            if (parts.get(i) instanceof Advice.Text && halves.length == 2) {
+                return new Problem(
+                        Problem.Kind.ERROR,
+                        Advice.of(Advice.join("", parts.subList(0, i)), halves[0]),
+                        Advice.of(halves[1], Advice.join("", parts.subList(i + 1, parts.size()))));
+            }
+        }
+        return new Problem(Problem.Kind.ERROR, text, Advice.of());
     }
 
     /// The copy has all writes up to this Unix time. It is progress only if the time has risen.
@@ -85,7 +113,11 @@ public final class Notices {
 
     /// Reports a problem until [#clear] is called with its name.
     public void raise(String name, Problem.Kind kind, String what, String next) {
-        raise(name, new Problem(kind, what, next));
+        raise(name, kind, what, Advice.of(next));
+    }
+
+    public void raise(String name, Problem.Kind kind, String what, Advice next) {
+        raise(name, new Problem(kind, Advice.of(what), next));
     }
 
     public void raiseError(String name, String what, String next) {
@@ -94,12 +126,13 @@ public final class Notices {
 
     public synchronized void raise(String name, Problem problem) {
         if (rules.raise(name, problem)) {
-            repeated("warning: " + problem.sentence());
+            repeated(Advice.of("warning: ", problem.message()));
         }
     }
 
     public synchronized void clear(String name) {
-        rules.clear(name).ifPresent(problem -> repeated("resolved: " + problem.what()));
+        rules.clear(name)
+                .ifPresent(problem -> repeated(Advice.of("resolved: ", problem.statement())));
     }
 
     /// Same as [#clear], but without a line: the problem may still exist, and another follower reports it.

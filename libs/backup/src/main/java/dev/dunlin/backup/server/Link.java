@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.server;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.backup.run.BackupException;
@@ -205,20 +209,27 @@ public final class Link implements Closeable {
                     new BackupException(
                             BackupException.Kind.UNSETTLED,
                             text,
-                            "try again when clusterctl check finds nothing and no slot migration is running");
+                            Advice.of(
+                                    "try again when ",
+                                    clusterctl("check"),
+                                    " finds nothing and no slot migration is running"));
             case "CONFLICT" ->
                     new BackupException(
-                            BackupException.Kind.UNSETTLED, text, "clusterctl standby status");
+                            BackupException.Kind.UNSETTLED, text, clusterctl("standby status"));
             case "OOM" -> new BackupException(BackupException.Kind.FAILED, text, MORE_MEMORY);
             case "READONLY" ->
                     new BackupException(
                             BackupException.Kind.PRECONDITION,
                             text,
                             refusal.text().contains("no role")
-                                    ? "clusterctl standby activate, unless the other cluster has the data"
+                                    ? Advice.of(
+                                            clusterctl("standby activate"),
+                                            ", unless the other cluster has the data")
                                     : refusal.text().contains("standby")
-                                            ? "name the active cluster, whose writes reach the standby; or make this one active first, with clusterctl standby promote"
-                                            : "name its primary");
+                                            ? Advice.of(
+                                                    "name the active cluster, whose writes reach the standby; or make this one active first, with ",
+                                                    clusterctl("standby promote"))
+                                            : Advice.of("name its primary"));
             default ->
                     new BackupException(
                             BackupException.Kind.FAILED,

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.server;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.BlockInput;
 import dev.dunlin.backup.run.Progress;
@@ -60,10 +64,11 @@ public final class Snapshot {
             throw Servers.unsettled(
                     "the slots "
                             + held
-                            + " wait for clusterctl "
-                            + (SlotHold.isOfRestore(before.fields())
-                                    ? "restore"
-                                    : "recover --from"));
+                            + " wait for "
+                            + commandName(
+                                    SlotHold.isOfRestore(before.fields())
+                                            ? "restore"
+                                            : "recover --from"));
         }
         databases = before.databases();
         checksPosition =
@@ -102,8 +107,9 @@ public final class Snapshot {
             throw new BackupException(
                     e.kind(),
                     String.valueOf(e.getMessage()),
-                    e.next()
-                            + "; from a hosted service that forbids replication, import with --scan");
+                    Advice.of(
+                            e.advice(),
+                            "; from a hosted service that forbids replication, import with --scan"));
         }
     }
 

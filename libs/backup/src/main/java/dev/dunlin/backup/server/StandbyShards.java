@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.server;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedReport;
@@ -70,9 +74,13 @@ public final class StandbyShards {
         return new BackupException(
                 BackupException.Kind.UNSETTLED,
                 "the standby has not finished copying the slots " + slots,
-                "wait for its follower, or use the active cluster; "
-                        + (othersComplete
+                Advice.of(
+                        "wait for its follower, or use the active cluster; ",
+                        (othersComplete
                                 ? "a backup with --partial saves the other slots"
-                                : "if that is lost, run clusterctl standby promote --accept-incomplete first"));
+                                : Advice.of(
+                                        "if that is lost, run ",
+                                        clusterctl("standby promote --accept-incomplete"),
+                                        " first"))));
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.service;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Servers;
@@ -37,7 +39,9 @@ public record RehearsalReport(Servers servers, Progress progress) {
         ReportLinks.sendOnce(servers, report)
                 .ifPresent(e ->
                         progress.note(
-                                "warning: clusterctl check will not know of this rehearsal: "
+                                "warning: "
+                                        + commandName("check")
+                                        + " will not know of this rehearsal: "
                                         + e.getMessage()));
     }
 }

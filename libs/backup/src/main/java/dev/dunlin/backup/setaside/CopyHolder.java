@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.setaside;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.backup.ClusterTag;
@@ -41,7 +45,7 @@ public final class CopyHolder {
             throw new BackupException(
                     BackupException.Kind.USAGE,
                     "the node must be HOST:PORT",
-                    "clusterctl set-aside list");
+                    clusterctl("set-aside list"));
         }
         if (servers.isForOneCluster()) {
             CopySearch.requireKnown(servers, parsed);
@@ -80,7 +84,7 @@ public final class CopyHolder {
                                         .collect(
                                                 Collectors.joining(
                                                         ", ", "; name one of its copies: ", ""))),
-                "clusterctl set-aside list");
+                clusterctl("set-aside list"));
     }
 
     /// Has the node set the data in its memory aside. {@return that copy}
@@ -89,7 +93,9 @@ public final class CopyHolder {
             throw new BackupException(
                     BackupException.Kind.PRECONDITION,
                     address + " runs a release that cannot set data aside",
-                    "send it SAVE, copy its dump file, then clusterctl set-aside merge --file FILE");
+                    Advice.of(
+                            "send it SAVE, copy its dump file, then ",
+                            clusterctl("set-aside merge --file FILE")));
         }
         progress.begin("setting the data aside", 0);
         servers.ask(address, link -> link.call("SETASIDE", "SAVE", "lost"));
@@ -117,7 +123,7 @@ public final class CopyHolder {
         return new BackupException(
                 BackupException.Kind.PRECONDITION,
                 address + " has not set its data aside: " + why,
-                "clusterctl set-aside list " + address);
+                clusterctl("set-aside list", address));
     }
 
     /// Writes the files of a copy into an empty directory.

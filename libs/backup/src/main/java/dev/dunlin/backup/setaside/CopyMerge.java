@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.setaside;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.load.Approval;
 import dev.dunlin.backup.load.FileInput;
 import dev.dunlin.backup.load.Input;
@@ -77,7 +81,9 @@ public final class CopyMerge {
                 : new BackupException(
                         failure.kind(),
                         String.valueOf(failure.getMessage()),
-                        "fetch the copy with --to DIRECTORY; for an AOF, run dunlin-node check-aof --fix on its manifest, then clusterctl set-aside merge --file DIRECTORY");
+                        Advice.of(
+                                "fetch the copy with --to DIRECTORY; for an AOF, run dunlin-node check-aof --fix on its manifest, then ",
+                                clusterctl("set-aside merge --file DIRECTORY")));
     }
 
     /// {@return what was written, or would be in a dry run}

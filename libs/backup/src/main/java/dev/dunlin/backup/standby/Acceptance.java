@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.base.cluster.Fields;
@@ -58,49 +62,52 @@ record Acceptance(long untilMs, long storedMs, PairRules.Side standby) {
     }
 
     /// {@return the ways on for stopped slots whose newest write has this time, in one line}
-    String advice(String slots, long newestWriteMs) {
+    Advice advice(String slots, long newestWriteMs) {
         Commands next = commands(slots, newestWriteMs);
-        return "save the standby: %s; add the keys that an active source lacks: %s; to give up the rest and follow again: %s; or stop the writers, then %s"
-                .formatted(next.save, next.add, next.follow, next.promote);
+        return Advice.of(
+                "save the standby: ",
+                next.save,
+                "; add the keys that an active source lacks: ",
+                next.add,
+                "; to give up the rest and follow again: ",
+                next.follow,
+                "; or stop the writers, then ",
+                next.promote);
     }
 
     /// {@return the same, with each command on a line of its own and what it loses}
-    String steps(String slots, long newestWriteMs) {
+    Advice steps(String slots, long newestWriteMs) {
         Commands next = commands(slots, newestWriteMs);
-        return """
-        to bring the keys back, run these three commands on one machine.
-        1. Save the standby:
-             %s
-        2. Add the keys that the source lacks. Clients may keep writing. Keys that they have deleted since come back.
-           A key that the source has keeps its value, so the standby's value of it is then only in the backup.
-             %s
-        3. Copy these slots from the source again. You may stop this when they are copied, if another follower runs.
-             %s
-        Or stop the writers and use the standby, which lacks the source's later writes to these slots:
-             %s\
-        """
-                .formatted(next.save, next.add, next.follow, next.promote);
+        return Advice.of(
+                "to bring the keys back, run these three commands on one machine.\n1. Save the standby:\n     ",
+                next.save,
+                "\n2. Add the keys that the source lacks. Clients may keep writing. Keys that they have deleted since come back."
+                        + "\n   A key that the source has keeps its value, so the standby's value of it is then only in the backup.\n     ",
+                next.add,
+                "\n3. Copy these slots from the source again. You may stop this when they are copied, if another follower runs.\n     ",
+                next.follow,
+                "\nOr stop the writers and use the standby, which lacks the source's later writes to these slots:\n     ",
+                next.promote);
     }
 
-    private record Commands(String save, String add, String follow, String promote) {}
+    private record Commands(Advice save, Advice add, Advice follow, Advice promote) {}
 
     /// The directory is named after the loss, so that the restore finds no other backup there.
     private Commands commands(String slots, long newestWriteMs) {
-        String atStandby = standby == PairRules.Side.OWN ? "" : " --seed OTHER";
-        String atSource = standby == PairRules.Side.OWN ? " --seed OTHER" : "";
         Instant time = Instant.ofEpochMilli(newestWriteMs);
         String directory = "standby-" + time.toString().replaceAll("[-:]", "");
         return new Commands(
-                "clusterctl backup " + directory + atStandby,
-                "clusterctl restore "
-                        + directory
-                        + " --only-missing --slots "
-                        + slots.replace(' ', ',')
-                        + atSource,
-                "clusterctl standby follow"
-                        + atStandby
-                        + " --from HOST:PORT --accept-source-until "
-                        + time,
-                "clusterctl standby promote" + atStandby);
+                standby.runs(clusterctl("backup", directory)),
+                standby.opposite()
+                        .runs(
+                                clusterctl(
+                                        "restore",
+                                        directory,
+                                        "--only-missing",
+                                        "--slots",
+                                        slots.replace(' ', ','))),
+                standby.runs(
+                        clusterctl("standby follow --from HOST:PORT --accept-source-until", time)),
+                standby.runs(clusterctl("standby promote")));
     }
 }

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.standby.PairRules.Decision;
@@ -56,11 +60,14 @@ final class CloneRules {
                 changes.stream().filter(change -> change.side() == PairRules.Side.OWN).toList();
         return rest.isEmpty()
                 ? new Decision.Wait(
-                        Problem.BOTH_ACTIVE
-                                + ". This follower does not demote the other one, because "
-                                + doubt.get()
-                                + ". Next: if this cluster is a clone, stop this follower and run clusterctl standby end;"
-                                + " else start the other cluster's own follower, or run clusterctl standby rejoin --seed OTHER --save PLACE")
+                        Advice.of(
+                                Problem.BOTH_ACTIVE
+                                        + ". This follower does not demote the other one, because "
+                                        + doubt.get()
+                                        + ". Next: if this cluster is a clone, stop this follower and run ",
+                                clusterctl("standby end"),
+                                ";" + " else start the other cluster's own follower, or run ",
+                                clusterctl("standby rejoin --save PLACE").forOtherCluster()))
                 : new Decision.Change(rest);
     }
 

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.base.feed.FeedReport;
 import java.util.ArrayList;
@@ -28,38 +32,47 @@ record DurabilitySettings(
     }
 
     /// {@return in what the standby is weaker than the active cluster} Each counts as its weakest shards.
-    static List<String> warnings(
+    static List<Advice> warnings(
             List<DurabilitySettings> active, List<DurabilitySettings> standby) {
         DurabilitySettings from = active.stream().reduce(DurabilitySettings::weakest).orElseThrow();
         DurabilitySettings to = standby.stream().reduce(DurabilitySettings::weakest).orElseThrow();
-        List<String> warnings = new ArrayList<>();
+        List<Advice> warnings = new ArrayList<>();
         if (from.lossless && !to.lossless) {
             warnings.add(
-                    "the other cluster is lossless, and this one is not: a failover can lose acknowledged writes."
-                            + " Next: clusterctl durability lossless");
+                    Advice.of(
+                            "the other cluster is lossless, and this one is not: a failover can lose acknowledged writes."
+                                    + " Next: ",
+                            clusterctl("durability lossless")));
         } else if (from.lossless && to.copiesMin < from.copiesMin) {
             warnings.add(
-                    "the other cluster acknowledges a write when "
-                            + from.copiesMin
-                            + " nodes have it, and this one needs only "
-                            + to.copiesMin
-                            + ". Next: clusterctl durability lossless --min-copies "
-                            + from.copiesMin);
+                    Advice.of(
+                            "the other cluster acknowledges a write when "
+                                    + from.copiesMin
+                                    + " nodes have it, and this one needs only "
+                                    + to.copiesMin
+                                    + ". Next: ",
+                            clusterctl("durability lossless --min-copies", from.copiesMin)));
         }
         if (from.appendOnly && !to.appendOnly) {
             warnings.add(
-                    "the other cluster has append-only files, and this one does not: a restart can lose writes."
-                            + " Next: clusterctl config set appendonly=yes");
+                    Advice.of(
+                            "the other cluster has append-only files, and this one does not: a restart can lose writes."
+                                    + " Next: ",
+                            clusterctl("config set appendonly=yes")));
         } else if (from.syncsToDisk && to.lossless && !to.syncsToDisk) {
             warnings.add(
-                    "the other cluster syncs each write to disk, and this one does not:"
-                            + " a power failure can lose acknowledged writes."
-                            + " Next: clusterctl durability lossless --strength disk");
+                    Advice.of(
+                            "the other cluster syncs each write to disk, and this one does not:"
+                                    + " a power failure can lose acknowledged writes."
+                                    + " Next: ",
+                            clusterctl("durability lossless --strength disk")));
         }
         if (from.replicated && !to.replicated) {
             warnings.add(
-                    "each shard of the other cluster has a replica, and a shard of this one has none."
-                            + " Next: clusterctl add-node");
+                    Advice.of(
+                            "each shard of the other cluster has a replica, and a shard of this one has none."
+                                    + " Next: ",
+                            clusterctl("add-node")));
         }
         return warnings;
     }

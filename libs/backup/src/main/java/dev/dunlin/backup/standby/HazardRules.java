@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.base.cluster.SlotSet;
@@ -53,6 +57,6 @@ final class HazardRules {
     }
 
     private static Problem problem(String what, Problem.Code code) {
-        return new Problem(Problem.Kind.ERROR, what, "clusterctl standby status", code);
+        return new Problem(Problem.Kind.ERROR, Advice.of(what), clusterctl("standby status"), code);
     }
 }

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.AdvisedCommand;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.Cursor;
 import dev.dunlin.backup.feed.NodeReport;
@@ -26,6 +32,11 @@ public final class PairRules {
 
         Side opposite() {
             return this == OWN ? OTHER : OWN;
+        }
+
+        /// {@return the command, meant for this cluster}
+        AdvisedCommand runs(AdvisedCommand command) {
+            return this == OWN ? command : command.forOtherCluster();
         }
     }
 
@@ -66,9 +77,17 @@ public final class PairRules {
         /// Make the own cluster, which is the standby, name the other one as its partner.
         record AdoptSource() implements Decision {}
 
-        record Wait(String reason, Need need) implements Decision {
+        record Wait(Advice reason, Need need) implements Decision {
+            Wait(Advice reason) {
+                this(reason, Need.REPAIR);
+            }
+
             Wait(String reason) {
                 this(reason, Need.REPAIR);
+            }
+
+            Wait(String reason, Need need) {
+                this(Advice.of(reason), need);
             }
         }
     }
@@ -99,8 +118,10 @@ public final class PairRules {
     }
 
     static final String OTHER_STANDBY = "the standby of the active cluster is another cluster";
-    static final String TAKE_PLACE =
-            "clusterctl standby rejoin --from HOST:PORT on the new cluster makes it the standby instead";
+    static final Advice TAKE_PLACE =
+            Advice.of(
+                    clusterctl("standby rejoin --from HOST:PORT").forUnknownCluster(),
+                    " on the new cluster makes it the standby instead");
 
     /// Within a generation a shard goes from ACTIVE through DEMOTED to STANDBY, never back.
     private static final Comparator<Pairing> FURTHEST =
@@ -159,17 +180,23 @@ public final class PairRules {
                 : new Decision.Change(reversed);
     }
 
-    private static String withoutPartner(Pairing mine, ClusterReport other) {
+    private static Advice withoutPartner(Pairing mine, ClusterReport other) {
         Pairing theirs = roleOf(other);
         if (theirs.equals(Pairing.FENCED)) {
-            return "the other cluster has no role, and refuses writes. Next: clusterctl standby rejoin --seed OTHER";
+            return Advice.of(
+                    "the other cluster has no role, and refuses writes. Next: ",
+                    clusterctl("standby rejoin").forOtherCluster());
         }
-        return "this cluster is "
-                + mine.role().word()
-                + ", and the other one does not answer or is not its partner"
-                + (other.isWhole() && !mine.refusesWrites() && !theirs.refusesWrites()
-                        ? ". Both accept writes. Next: check --from; clusterctl standby rejoin makes one the standby"
-                        : "");
+        return Advice.of(
+                "this cluster is "
+                        + mine.role().word()
+                        + ", and the other one does not answer or is not its partner",
+                (other.isWhole() && !mine.refusesWrites() && !theirs.refusesWrites()
+                        ? Advice.of(
+                                ". Both accept writes. Next: check --from; ",
+                                clusterctl("standby rejoin"),
+                                " makes one the standby")
+                        : ""));
     }
 
     /// The shards of a replaced cluster must step down, also one that has lost its role.
@@ -238,9 +265,13 @@ public final class PairRules {
         boolean isMember = options.enrolls() && MemberRules.names(other, own);
         if (roleOf(own).equals(Pairing.FENCED) && !isMember) {
             return new Decision.Wait(
-                    "this cluster has no role, and refuses writes because the other one was active."
-                            + " Next: clusterctl standby rejoin --from HOST:PORT makes it the standby;"
-                            + " clusterctl standby end makes it independent",
+                    Advice.of(
+                            "this cluster has no role, and refuses writes because the other one was active."
+                                    + " Next: ",
+                            clusterctl("standby rejoin --from HOST:PORT"),
+                            " makes it the standby;" + " ",
+                            clusterctl("standby end"),
+                            " makes it independent"),
                     Need.NOTHING);
         }
         if (!own.isWhole() || !other.isWhole()) {
@@ -250,7 +281,7 @@ public final class PairRules {
         }
         if (theirs.role() == Pairing.Role.ACTIVE && !isMember) {
             return new Decision.Wait(
-                    Problem.BOTH_ACTIVE + ", and are no pair. Next: " + TAKE_PLACE);
+                    Advice.of(Problem.BOTH_ACTIVE + ", and are no pair. Next: ", TAKE_PLACE));
         }
         if (!options.enrolls() && !(theirs.refusesWrites() && hasData(other))) {
             return new Decision.Wait("this cluster has no standby yet", Need.NOTHING);
@@ -277,18 +308,24 @@ public final class PairRules {
         }
         if (ofSource.role() == Pairing.Role.STANDBY) {
             return new Decision.Wait(
-                    "both clusters are standbys; clusterctl standby promote makes one of them active");
+                    Advice.of(
+                            "both clusters are standbys; ",
+                            clusterctl("standby promote"),
+                            " makes one of them active"));
         }
         boolean samePair = ofSource.id().equals(pairing.id());
         boolean admitted = MemberRules.admits(standby, source);
         if (ofSource.equals(Pairing.FENCED)) {
             return new Decision.Wait(
-                    "the source has no role, and refuses writes. Next: clusterctl standby promote"
-                            + (side == Side.OWN ? "" : " --seed OTHER"));
+                    Advice.of(
+                            "the source has no role, and refuses writes. Next: ",
+                            side.runs(clusterctl("standby promote"))));
         }
         if (hasData(standby) && MemberRules.awaitsRole(source) && MemberRules.isEmpty(source)) {
             return new Decision.Wait(
-                    "the source has no keys, and waits for a role. The standby keeps its data. Next: clusterctl standby status",
+                    Advice.of(
+                            "the source has no keys, and waits for a role. The standby keeps its data. Next: ",
+                            clusterctl("standby status")),
                     Need.PROMOTION);
         }
         if (!(samePair && admitted)
@@ -299,7 +336,7 @@ public final class PairRules {
                     Need.ACCEPTANCE);
         }
         if (ofSource.isInPair() && !(samePair && MemberRules.admits(source, standby))) {
-            return new Decision.Wait(OTHER_STANDBY + ". Next: " + TAKE_PLACE);
+            return new Decision.Wait(Advice.of(OTHER_STANDBY + ". Next: ", TAKE_PLACE));
         }
         if (!admitted) {
             return new Decision.AdoptSource();
@@ -385,32 +422,41 @@ public final class PairRules {
     }
 
     /// {@return the way on for two active clusters of a pair} The later generation stays active.
-    static String bothActiveAdvice(Pairing mine, Pairing theirs) {
+    static Advice bothActiveAdvice(Pairing mine, Pairing theirs) {
         if (mine.generation() == theirs.generation()) {
-            return "clusterctl standby rejoin on the one whose data does not count";
+            return Advice.of(
+                    clusterctl("standby rejoin").forUnknownCluster(),
+                    " on the one whose data does not count");
         }
         return mine.generation() < theirs.generation()
-                ? "unless the other cluster is a clone, move the writers to it, then run clusterctl standby rejoin --save PLACE"
-                : "unless this cluster is a clone, move the writers to it, then run clusterctl standby rejoin --seed OTHER --save PLACE";
+                ? Advice.of(
+                        "unless the other cluster is a clone, move the writers to it, then run ",
+                        clusterctl("standby rejoin --save PLACE"))
+                : Advice.of(
+                        "unless this cluster is a clone, move the writers to it, then run ",
+                        clusterctl("standby rejoin --save PLACE").forOtherCluster());
     }
 
-    private static String withoutStandby(Pairing mine, Pairing theirs) {
+    private static Advice withoutStandby(Pairing mine, Pairing theirs) {
         if (mine.role() == theirs.role()) {
-            return "both clusters are "
-                    + mine.role().word()
-                    + " in the same generation. Next: clusterctl standby "
-                    + (mine.refusesWrites()
-                            ? "promote on the one whose data counts"
-                            : "rejoin on the one whose data does not count");
+            return Advice.of(
+                    "both clusters are " + mine.role().word() + " in the same generation. Next: ",
+                    clusterctl(mine.refusesWrites() ? "standby promote" : "standby rejoin")
+                            .forUnknownCluster(),
+                    " on the one whose data "
+                            + (mine.refusesWrites() ? "counts" : "does not count"));
         }
         Pairing active = mine.role() == Pairing.Role.ACTIVE ? mine : theirs;
         Pairing demoted = mine.role() == Pairing.Role.ACTIVE ? theirs : mine;
+        Side ofDemoted = demoted.equals(mine) ? Side.OWN : Side.OTHER;
         return wasSwitchedOver(demoted, active)
-                ? "a switchover has not ended. If it is not running: clusterctl standby switchover"
-                        + (demoted.equals(mine) ? " --seed OTHER" : "")
-                : (demoted.equals(mine) ? "this cluster" : "the other cluster")
-                        + " has stepped down. Next: clusterctl standby rejoin --save PLACE"
-                        + (demoted.equals(mine) ? "" : " --seed OTHER");
+                ? Advice.of(
+                        "a switchover has not ended. If it is not running: ",
+                        ofDemoted.opposite().runs(clusterctl("standby switchover")))
+                : Advice.of(
+                        (ofDemoted == Side.OWN ? "this cluster" : "the other cluster")
+                                + " has stepped down. Next: ",
+                        ofDemoted.runs(clusterctl("standby rejoin --save PLACE")));
     }
 
     /// Throws if a standby cannot hold the data of a source.
@@ -432,7 +478,9 @@ public final class PairRules {
             throw new BackupException(
                     BackupException.Kind.PRECONDITION,
                     "the source has one shard, whose commands may span slots",
-                    "give the standby one shard too, as with clusterctl up --shards 1");
+                    Advice.of(
+                            "give the standby one shard too, as with ",
+                            clusterctl("up --shards 1")));
         }
     }
 

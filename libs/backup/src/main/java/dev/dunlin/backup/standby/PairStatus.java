@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.ClusterWatch;
 import dev.dunlin.backup.feed.FeedRules;
@@ -47,7 +49,7 @@ public record PairStatus(
         /// {@return the ways on, with each command on a line of its own}
         ///
         /// @param own whether the standby is the command's own cluster
-        public String advice(boolean own) {
+        public Advice advice(boolean own) {
             return new Acceptance(-1, -1, own ? PairRules.Side.OWN : PairRules.Side.OTHER)
                     .steps(slots, untilMs);
         }

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.cluster.HostPort;
@@ -26,9 +30,9 @@ public final class PairWarnings {
     private PairWarnings() {}
 
     /// Asks the primaries of `status`. One that does not answer is a warning too.
-    public static List<String> read(Servers cluster, PairStatus status) {
+    public static List<Advice> read(Servers cluster, PairStatus status) {
         List<Map<String, String>> infos = new ArrayList<>();
-        List<String> unasked = new ArrayList<>();
+        List<Advice> unasked = new ArrayList<>();
         try (Servers servers = cluster.impatient(SILENCE_MAX)) {
             for (PairStatus.Shard shard : status.shards()) {
                 try {
@@ -36,10 +40,11 @@ public final class PairWarnings {
                     infos.add(servers.ask(address, Link::info).fields());
                 } catch (IOException e) {
                     unasked.add(
-                            "warnings may be missing, because "
-                                    + shard.address()
-                                    + " could not be asked: "
-                                    + e.getMessage());
+                            Advice.of(
+                                    "warnings may be missing, because "
+                                            + shard.address()
+                                            + " could not be asked: "
+                                            + e.getMessage()));
                 }
             }
         }
@@ -66,16 +71,18 @@ public final class PairWarnings {
     }
 
     /// {@return a warning if both clusters of a pair are active}
-    public static List<String> ofRoles(Pairing mine, Pairing theirs) {
+    public static List<Advice> ofRoles(Pairing mine, Pairing theirs) {
         return mine.role() == Pairing.Role.ACTIVE
                         && theirs.role() == Pairing.Role.ACTIVE
                         && mine.id().equals(theirs.id())
                 ? List.of(
-                        Problem.BOTH_ACTIVE + ". Next: " + PairRules.bothActiveAdvice(mine, theirs))
+                        Advice.of(
+                                Problem.BOTH_ACTIVE + ". Next: ",
+                                PairRules.bothActiveAdvice(mine, theirs)))
                 : List.of();
     }
 
-    static List<String> of(List<Map<String, String>> infos) {
+    static List<Advice> of(List<Map<String, String>> infos) {
         List<String> warnings = new ArrayList<>();
         if (infos.stream().anyMatch(FeedStatus::awaitsRole)) {
             warnings.add("shards of this cluster wait for a role, and refuse writes");
@@ -90,6 +97,8 @@ public final class PairWarnings {
                                 + problem.whatWithoutAdvice());
             }
         }
-        return warnings.stream().map(text -> text + "; see clusterctl check").toList();
+        return warnings.stream()
+                .map(text -> Advice.of(text + "; see ", clusterctl("check")))
+                .toList();
     }
 }

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.ClusterWatch;
 import dev.dunlin.backup.feed.NodeReport;
@@ -39,13 +43,19 @@ public final class Promotion {
                 throw new BackupException(
                         BackupException.Kind.PRECONDITION,
                         "this cluster is not a standby",
-                        "name the standby with --seed or --dir; a new cluster that waits for its partner needs clusterctl standby activate");
+                        Advice.of(
+                                "name the standby with --seed or --dir; a new cluster that waits for its partner needs ",
+                                clusterctl("standby activate")));
             }
             if (role.equals(Pairing.FENCED)) {
                 throw new BackupException(
                         BackupException.Kind.PRECONDITION,
                         "this cluster is not a standby, and has none of the other cluster's data",
-                        "clusterctl standby rejoin --from HOST:PORT makes it the standby; clusterctl standby end makes it independent");
+                        Advice.of(
+                                clusterctl("standby rejoin --from HOST:PORT"),
+                                " makes it the standby; ",
+                                clusterctl("standby end"),
+                                " makes it independent"));
             }
             if (role.role() == Pairing.Role.ACTIVE && PairRules.isUniform(report)) {
                 return PairStatus.of(report);
@@ -96,14 +106,20 @@ public final class Promotion {
             throw new BackupException(
                     BackupException.Kind.PRECONDITION,
                     "this cluster has the role " + role.role().word(),
-                    "clusterctl standby promote makes it active without the other");
+                    Advice.of(clusterctl("standby promote"), " makes it active without the other"));
         }
         if (role.equals(Pairing.FENCED) || MemberRules.hasAnswer(cluster, PartnerAnswer.HAS_DATA)) {
             throw new BackupException(
                     BackupException.Kind.PRECONDITION,
                     "the other cluster has answered, and has the data",
-                    "unless that one is active, run clusterctl standby promote --seed OTHER first;"
-                            + " clusterctl standby rejoin --from HOST:PORT makes this one the standby; clusterctl standby end makes it independent");
+                    Advice.of(
+                            "unless that one is active, run ",
+                            clusterctl("standby promote").forOtherCluster(),
+                            " first;" + " ",
+                            clusterctl("standby rejoin --from HOST:PORT"),
+                            " makes this one the standby; ",
+                            clusterctl("standby end"),
+                            " makes it independent"));
         }
     }
 
@@ -119,7 +135,9 @@ public final class Promotion {
                 throw new BackupException(
                         BackupException.Kind.PRECONDITION,
                         "this cluster is not active",
-                        "clusterctl standby promote first, if clients are to write to it");
+                        Advice.of(
+                                clusterctl("standby promote"),
+                                " first, if clients are to write to it"));
             }
             for (NodeReport primary : report.owners()) {
                 if (primary.pairing().equals(Pairing.NONE) && primary.feed().member().aware()) {

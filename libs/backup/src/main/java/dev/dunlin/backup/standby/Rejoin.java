@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.Backup;
 import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.ClusterWatch;
@@ -71,14 +75,14 @@ public final class Rejoin {
             Options options,
             Path scratch,
             Progress progress,
-            Consumer<String> stateNow)
+            Consumer<Advice> stateNow)
             throws IOException {
         try (var clusters = new ClusterPair(own, active)) {
             return new Rejoin(clusters, options, scratch, progress).run(own, stateNow);
         }
     }
 
-    private Optional<Outcome> run(Servers servers, Consumer<String> stateNow) throws IOException {
+    private Optional<Outcome> run(Servers servers, Consumer<Advice> stateNow) throws IOException {
         ClusterWatch own = clusters.at(PairRules.Side.OWN);
         ClusterReport old = own.awaitWhole(progress);
         ClusterReport active = clusters.at(PairRules.Side.OTHER).awaitWhole(progress);
@@ -91,7 +95,7 @@ public final class Rejoin {
         }
         options.approval()
                 .accept(new Plan(saves, replaces, MemberRules.partnerOf(active).clusterId()));
-        stateNow.accept("this cluster refuses writes, and has all its data");
+        stateNow.accept(Advice.of("this cluster refuses writes, and has all its data"));
         try (var open = new Resources()) {
             List<ShardLink> shards = ShardLink.openAll(own.servers(), old, open);
             List<NodeReport> ends =
@@ -102,13 +106,14 @@ public final class Rejoin {
                             ? Optional.of(save(servers, active, ends))
                             : Optional.empty();
             stateNow.accept(
-                    outcome.map(saved ->
-                                    "the data of this cluster is saved in "
-                                            + saved.backup().stored().address())
-                                    .orElse("this cluster had no keys")
-                            + ", and some of its shards may be a standby; "
-                            + (replaces ? "the same command" : "clusterctl standby follow")
-                            + " finishes that");
+                    Advice.of(
+                            outcome.map(saved ->
+                                            "the data of this cluster is saved in "
+                                                    + saved.backup().stored().address())
+                                            .orElse("this cluster had no keys")
+                                    + ", and some of its shards may be a standby; ",
+                            replaces ? "the same command" : clusterctl("standby follow"),
+                            " finishes that"));
             join(PairRules.roleOf(active).as(Pairing.Role.STANDBY));
             return outcome;
         }
@@ -124,7 +129,7 @@ public final class Rejoin {
             throw new BackupException(
                     BackupException.Kind.USAGE,
                     "rejoin needs a backup location for the data that it replaces",
-                    "clusterctl standby rejoin --from HOST:PORT --save PLACE");
+                    clusterctl("standby rejoin --from HOST:PORT --save PLACE"));
         }
         return needed;
     }
@@ -145,7 +150,9 @@ public final class Rejoin {
                 throw new BackupException(
                         BackupException.Kind.PRECONDITION,
                         "the cluster of --from has a standby that follows it, and can have only one",
-                        "--replace-standby puts this cluster in its place; for a copy, use clusterctl import");
+                        Advice.of(
+                                "--replace-standby puts this cluster in its place; for a copy, use ",
+                                clusterctl("import")));
             }
         }
     }

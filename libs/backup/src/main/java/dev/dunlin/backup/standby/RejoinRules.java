@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.base.feed.Pairing;
@@ -21,7 +25,7 @@ final class RejoinRules {
             throw new BackupException(
                     BackupException.Kind.PRECONDITION,
                     "this cluster is a standby already",
-                    "clusterctl standby follow --from HOST:PORT");
+                    clusterctl("standby follow --from HOST:PORT"));
         }
         boolean wasActive = mine.isInPair() && !standby;
         if (theirs.role() != Pairing.Role.ACTIVE
@@ -31,8 +35,11 @@ final class RejoinRules {
             throw new BackupException(
                     BackupException.Kind.PRECONDITION,
                     "the cluster of --from has not replaced this one",
-                    "run rejoin on the old cluster, and name the promoted one with --from;"
-                            + " clusterctl standby status shows both");
+                    Advice.of(
+                            "run rejoin on the old cluster, and name the promoted one with --from;"
+                                    + " ",
+                            clusterctl("standby status"),
+                            " shows both"));
         }
         PairRules.requireFit(own, active);
         return wasActive ? theirs.as(Pairing.Role.DEMOTED) : Pairing.FENCED;

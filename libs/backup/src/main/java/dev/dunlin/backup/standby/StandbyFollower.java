@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.NodeReport;
 import dev.dunlin.backup.run.BackupException;
@@ -255,16 +257,17 @@ public final class StandbyFollower {
         progress.detail("waiting");
         switch (wait.need()) {
             case NOTHING -> {
-                notices.waiting(wait.reason());
-                notices.repeated("waiting: " + wait.reason());
+                notices.waiting(wait.reason().text());
+                notices.repeated(Advice.of("waiting: ", wait.reason()));
             }
             case REPAIR, PROMOTION -> notices.blocked(wait.reason());
             case ACCEPTANCE ->
                     notices.blocked(
-                            wait.reason()
-                                    + " Next: "
-                                    + acceptance.advice(
-                                            SlotSet.ALL.toString(), newestWriteMs(mine)));
+                            Advice.of(
+                                    wait.reason(),
+                                    " Next: ",
+                                    acceptance.advice(
+                                            SlotSet.ALL.toString(), newestWriteMs(mine))));
         }
     }
 

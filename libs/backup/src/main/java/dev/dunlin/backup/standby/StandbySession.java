@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
 import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.FeedRules;
 import dev.dunlin.backup.feed.Follower;
@@ -148,7 +150,9 @@ final class StandbySession implements Closeable {
                 context.notices().waiting("another follower writes to the standby");
                 context.notices()
                         .repeated(
-                                "another clusterctl standby follow writes to the standby; this one takes over when that stops");
+                                "another "
+                                        + commandName("standby follow")
+                                        + " writes to the standby; this one takes over when that stops");
             }
         }
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
+import dev.dunlin.base.advice.Advice;
+
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.backup.feed.Change;
@@ -81,7 +83,7 @@ final class StandbySink implements Sink {
     private long batches;
 
     /// By feed, the slots that are kept and what was said about them. Their keys are counted only once.
-    private final Map<String, Map.Entry<SlotSet, String>> refusals = new LinkedHashMap<>();
+    private final Map<String, Map.Entry<SlotSet, Advice>> refusals = new LinkedHashMap<>();
 
     /// @param versionPrefix differs from that of any other sink
     StandbySink(
@@ -260,7 +262,7 @@ final class StandbySink implements Sink {
 
     /// The logs cannot show every loss, so the number of keys is checked too.
     @Override
-    public @Nullable String refusesCopy(FeedRules rules, SlotSet slots, long keys)
+    public @Nullable Advice refusesCopy(FeedRules rules, SlotSet slots, long keys)
             throws IOException {
         if (acceptance.covers(rules.newestTimeMs(slots))) {
             return null;
@@ -281,13 +283,16 @@ final class StandbySink implements Sink {
     }
 
     /// {@return what the operator must know}
-    private String keep(FeedRules rules, SlotSet slots, String reason) {
+    private Advice keep(FeedRules rules, SlotSet slots, String reason) {
         rules.keep(slots);
-        return reason
-                + ". These slots keep their keys, and get no more writes."
-                + (acceptance.untilMs() < 0 ? "" : " The loss that was accepted is an earlier one.")
-                + " Next: "
-                + acceptance.advice(slots.toString(), rules.newestTimeMs(slots));
+        return Advice.of(
+                reason
+                        + ". These slots keep their keys, and get no more writes."
+                        + (acceptance.untilMs() < 0
+                                ? ""
+                                : " The loss that was accepted is an earlier one.")
+                        + " Next: ",
+                acceptance.advice(slots.toString(), rules.newestTimeMs(slots)));
     }
 
     private long countKeys(SlotSet slots) throws IOException {

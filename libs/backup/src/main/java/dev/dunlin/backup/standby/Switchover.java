@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.configuration.UserCopy;
 import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.ClusterWatch;
@@ -32,25 +36,25 @@ public final class Switchover implements Closeable {
     /// @param active a primary of the cluster that is active at the end
     /// @param pauseMs for how long neither cluster has accepted all writes; -1 if that began in an earlier run
     /// @param warnings those of the plan
-    public record Outcome(String active, long generation, long pauseMs, List<String> warnings) {}
+    public record Outcome(String active, long generation, long pauseMs, List<Advice> warnings) {}
 
     /// @param warnings in what the standby's durability is weaker
-    public record Plan(PairStatus active, PairStatus standby, List<String> warnings) {}
+    public record Plan(PairStatus active, PairStatus standby, List<Advice> warnings) {}
 
     private final ClusterPair clusters;
     private final Consumer<Plan> approval;
     private final Progress progress;
-    private final Consumer<String> stateNow;
+    private final Consumer<Advice> stateNow;
     private final Resources open = new Resources();
     private final Map<Side, List<ShardLink>> links = new EnumMap<>(Side.class);
-    private List<String> warnings = List.of();
+    private List<Advice> warnings = List.of();
 
     private Switchover(
             Servers own,
             Servers other,
             Consumer<Plan> approval,
             Progress progress,
-            Consumer<String> stateNow) {
+            Consumer<Advice> stateNow) {
         this.clusters = open.add(new ClusterPair(own, other));
         this.approval = approval;
         this.progress = progress;
@@ -64,7 +68,7 @@ public final class Switchover implements Closeable {
             Servers other,
             Consumer<Plan> approval,
             Progress progress,
-            Consumer<String> stateNow)
+            Consumer<Advice> stateNow)
             throws IOException {
         try (var switchover = new Switchover(own, other, approval, progress, stateNow)) {
             return switchover.drive(new SwitchoverRules(false, Ids.random(new SecureRandom())));
@@ -73,7 +77,7 @@ public final class Switchover implements Closeable {
 
     /// Makes the old cluster active again, after a switchover that has ended before its promotion.
     public static Outcome undo(
-            Servers own, Servers other, Progress progress, Consumer<String> stateNow)
+            Servers own, Servers other, Progress progress, Consumer<Advice> stateNow)
             throws IOException {
         try (var switchover = new Switchover(own, other, _ -> {}, progress, stateNow)) {
             return switchover.drive(new SwitchoverRules(true, ""));
@@ -122,16 +126,20 @@ public final class Switchover implements Closeable {
         switch (state) {
             case FENCE_FIRST, DEMOTE ->
                     stateNow.accept(
-                            "the old cluster may refuse writes;"
-                                    + " the same command finishes the switchover, and --undo takes it back."
-                                    + " If the standby is lost: clusterctl standby promote --seed OTHER");
+                            Advice.of(
+                                    "the old cluster may refuse writes;"
+                                            + " the same command finishes the switchover, and --undo takes it back."
+                                            + " If the standby is lost: ",
+                                    clusterctl("standby promote").forOtherCluster()));
             case PROMOTE_FIRST ->
                     stateNow.accept(
-                            "the old cluster refuses writes, and the standby may be promoted in part;"
-                                    + " the same command finishes the switchover");
+                            Advice.of(
+                                    "the old cluster refuses writes, and the standby may be promoted in part;"
+                                            + " the same command finishes the switchover"));
             case UNDONE ->
                     stateNow.accept(
-                            "the switchover is undone: the old cluster accepts writes again, and nothing is lost");
+                            Advice.of(
+                                    "the switchover is undone: the old cluster accepts writes again, and nothing is lost"));
             default -> {}
         }
         String phase =

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import static dev.dunlin.backup.standby.SwitchoverView.all;
 import static dev.dunlin.backup.standby.SwitchoverView.has;
 import static dev.dunlin.backup.standby.SwitchoverView.refusal;
@@ -256,14 +260,18 @@ final class SwitchoverRules {
         if (view.stage() != Stage.BEGUN) {
             throw refusal(
                     "no switchover is waiting for its promotion",
-                    "clusterctl standby status; a switchover that has promoted can only be finished");
+                    Advice.of(
+                            clusterctl("standby status"),
+                            "; a switchover that has promoted can only be finished"));
         }
         if (!SwitchoverView.hasReplicas(decider(view))) {
             throw refusal(
                     "a replica of "
                             + decider(view).address()
                             + " is not in sync, and may have been promoted",
-                    "start or remove it; or keep it stopped, and run clusterctl standby promote --seed OTHER");
+                    Advice.of(
+                            "start or remove it; or keep it stopped, and run ",
+                            clusterctl("standby promote").forOtherCluster()));
         }
         standbyRole = view.fence();
         return State.FENCE_FIRST;
@@ -308,7 +316,8 @@ final class SwitchoverRules {
     private static void requireUndisturbed(boolean asExpected) throws BackupException {
         if (!asExpected) {
             throw refusal(
-                    "another command has changed the roles meanwhile", "clusterctl standby status");
+                    "another command has changed the roles meanwhile",
+                    clusterctl("standby status"));
         }
     }
 

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.Cursor;
 import dev.dunlin.backup.feed.NodeReport;
@@ -20,7 +26,7 @@ import java.util.stream.Stream;
 /// @param old the cluster that is to become its standby
 record SwitchoverView(ClusterReport standby, ClusterReport old) {
     static final String CHECK_FOLLOWER =
-            "check that clusterctl standby follow runs, and read its warnings";
+            "check that " + commandName("standby follow") + " runs, and read its warnings";
 
     private static final long LAG_MS_MAX = 2000;
 
@@ -42,8 +48,11 @@ record SwitchoverView(ClusterReport standby, ClusterReport old) {
         if (has(standby, Role.DEMOTED)) {
             throw refusal(
                     "this cluster is demoted",
-                    "after a forced promotion: clusterctl standby rejoin;"
-                            + " to finish or undo a switchover, run this command on the other cluster");
+                    Advice.of(
+                            "after a forced promotion: ",
+                            clusterctl("standby rejoin"),
+                            ";"
+                                    + " to finish or undo a switchover, run this command on the other cluster"));
         }
         if (!has(standby, Role.STANDBY) && !has(old, Role.ACTIVE) && !has(old, Role.DEMOTED)) {
             return Stage.FINISHED;
@@ -58,13 +67,15 @@ record SwitchoverView(ClusterReport standby, ClusterReport old) {
         return has(old, Role.DEMOTED) ? Stage.BEGUN : Stage.NOT_BEGUN;
     }
 
-    private String adviceWithoutPair() {
+    private Advice adviceWithoutPair() {
         if (has(standby, Role.STANDBY)) {
-            return "check which cluster you have named; if this standby's source is lost or was built again: clusterctl standby promote";
+            return Advice.of(
+                    "check which cluster you have named; if this standby's source is lost or was built again: ",
+                    clusterctl("standby promote"));
         }
         return PairRules.roleOf(standby).isInPair() || PairRules.roleOf(old).isInPair()
-                ? "clusterctl standby status --from HOST:PORT"
-                : "clusterctl standby follow --from HOST:PORT";
+                ? clusterctl("standby status --from HOST:PORT")
+                : clusterctl("standby follow --from HOST:PORT");
     }
 
     /// {@return the new role of the standby, once that is decided} If a failover has lost it, the old cluster shows it.
@@ -90,8 +101,11 @@ record SwitchoverView(ClusterReport standby, ClusterReport old) {
         if (!standbyFits) {
             throw refusal(
                     "no switchover to this cluster has left these roles",
-                    "if one to the other cluster has not ended, run this command there;"
-                            + " else clusterctl standby promote on the cluster whose data counts");
+                    Advice.of(
+                            "if one to the other cluster has not ended, run this command there;"
+                                    + " else ",
+                            clusterctl("standby promote").forUnknownCluster(),
+                            " on the cluster whose data counts"));
         }
         if (has(standby, Role.ACTIVE) && all(old, role -> role.role() == Role.ACTIVE)) {
             throw refusal(
@@ -101,7 +115,7 @@ record SwitchoverView(ClusterReport standby, ClusterReport old) {
         if (!oldFits) {
             throw refusal(
                     "one cluster has stepped down, and does not follow the other",
-                    "clusterctl standby rejoin --seed OTHER --save PLACE");
+                    clusterctl("standby rejoin --save PLACE").forOtherCluster());
         }
     }
 
@@ -147,7 +161,7 @@ record SwitchoverView(ClusterReport standby, ClusterReport old) {
                     "a replica of "
                             + shard.address()
                             + " is not in sync, and could be elected with the old role",
-                    "start it, or remove it with clusterctl remove-node");
+                    Advice.of("start it, or remove it with ", clusterctl("remove-node")));
         }
     }
 
@@ -184,6 +198,10 @@ record SwitchoverView(ClusterReport standby, ClusterReport old) {
     }
 
     static BackupException refusal(String what, String next) {
+        return refusal(what, Advice.of(next));
+    }
+
+    static BackupException refusal(String what, Advice next) {
         return new BackupException(BackupException.Kind.PRECONDITION, what, next);
     }
 }

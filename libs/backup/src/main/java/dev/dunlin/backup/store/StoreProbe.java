@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.store;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.backup.run.BackupException;
@@ -17,7 +19,7 @@ public record StoreProbe(Conditions conditions, @Nullable BackupException delete
 
     private static final String DELETED = "probe-delete";
     private static final byte[] CONTENT =
-            "clusterctl archive tests the store with this file.\n".getBytes(UTF_8);
+            (commandName("archive") + " tests the store with this file.\n").getBytes(UTF_8);
 
     /// What a store does with [Store#create].
     public enum Conditions {

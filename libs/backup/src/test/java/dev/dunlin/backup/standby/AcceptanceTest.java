@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Test;
 class AcceptanceTest {
     @Test
     void givenStoppedSlots_whenAdvised_thenNoKeyOfTheSourceIsReplaced() {
-        assertThat(new PairStatus.Kept("5-9 12", 1, 1).advice(true))
+        assertThat(new PairStatus.Kept("5-9 12", 1, 1).advice(true).text())
                 .containsSubsequence(
                         "clusterctl backup standby-19700101T000000.001Z\n",
                         "is then only in the backup",
-                        "restore standby-19700101T000000.001Z --only-missing --slots 5-9,12 --seed OTHER\n",
+                        "restore standby-19700101T000000.001Z --seed OTHER --only-missing --slots 5-9,12\n",
                         "stop the writers",
                         "clusterctl standby promote")
                 .doesNotContain("--merge");
@@ -22,7 +22,10 @@ class AcceptanceTest {
 
     @Test
     void givenAFollowerInTheActiveRegion_whenItAdvises_thenTheStandbyIsTheOtherCluster() {
-        assertThat(Acceptance.ofRemote(ClusterReport.of(List.of(), null)).advice("5-9 12", 1))
+        assertThat(
+                        Acceptance.ofRemote(ClusterReport.of(List.of(), null))
+                                .advice("5-9 12", 1)
+                                .text())
                 .contains(
                         "backup standby-19700101T000000.001Z --seed OTHER",
                         "--slots 5-9,12;",

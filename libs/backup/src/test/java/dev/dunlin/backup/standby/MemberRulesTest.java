@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
+import dev.dunlin.base.advice.Advice;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.backup.feed.ClusterReport;
@@ -357,6 +359,7 @@ class MemberRulesTest {
                                 Optional.of(other)
                                         .filter(text -> !text.equals("?"))
                                         .map(text -> PairStatus.of(cluster(text))))
+                        .map(Advice::text)
                         .orElse("");
 
         assertThat(

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
+import dev.dunlin.base.advice.Advice;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.backup.server.Servers;
@@ -34,6 +36,7 @@ class PairWarningsTest {
         var info = new ServiceStatus(new ServiceStatus(List.of(), 1).adding(report), 1).fields();
 
         assertThat(PairWarnings.of(List.of(info, info)))
+                .map(Advice::text)
                 .containsExactly(
                         "the follower a reports: the source has no role; see clusterctl check");
     }
@@ -52,7 +55,7 @@ class PairWarningsTest {
                 new Servers(addresses, new NodeLogin("", "", null, null), Duration.ZERO)) {
             assertThat(PairWarnings.read(servers, status))
                     .hasSize(2)
-                    .allMatch(text -> text.startsWith("warnings may be missing"));
+                    .allMatch(text -> text.text().startsWith("warnings may be missing"));
         }
     }
 
@@ -75,10 +78,11 @@ class PairWarningsTest {
         Pairing old = Pairing.parse("p,active,1,false");
         Pairing promoted = Pairing.parse("p,active,2,true");
 
-        assertThat(PairWarnings.ofRoles(old, promoted).getFirst())
+        assertThat(PairWarnings.ofRoles(old, promoted).getFirst().text())
                 .startsWith("both clusters accept writes")
                 .endsWith("rejoin --save PLACE");
-        assertThat(PairWarnings.ofRoles(promoted, old).getFirst()).contains("rejoin --seed OTHER");
+        assertThat(PairWarnings.ofRoles(promoted, old).getFirst().text())
+                .contains("rejoin --seed OTHER");
         assertThat(PairWarnings.ofRoles(old, old.as(Pairing.Role.STANDBY))).isEmpty();
     }
 }
