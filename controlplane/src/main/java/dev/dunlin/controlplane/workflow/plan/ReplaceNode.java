@@ -32,7 +32,9 @@ public final class ReplaceNode {
                             old,
                             Advice.of(
                                     clusterctl("status --watch"),
-                                    " (run the command again when a replica has taken over)")));
+                                    " (run the command again when a replica has taken over; if none does: ",
+                                    clusterctl("check"),
+                                    ")")));
         }
         if (answers && old.isPrimary() && old.slots().isEmpty()) {
             throw new Refused(
