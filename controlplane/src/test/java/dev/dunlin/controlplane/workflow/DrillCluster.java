@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
+import dev.dunlin.base.cluster.HistoryStamp;
+import dev.dunlin.base.cluster.RestartLoss;
+import dev.dunlin.base.cluster.RestartLossRules;
+import dev.dunlin.base.cluster.RestartLossRules.Role;
+import java.util.Random;
+import java.util.function.Consumer;
 import static dev.dunlin.controlplane.workflow.DrillWrites.in;
 import static dev.dunlin.controlplane.workflow.DrillWrites.slotOf;
 
@@ -52,7 +58,11 @@ final class DrillCluster {
         /// A node does not say what a recovery has loaded.
         LOADS_ARE_FORGOTTEN,
         /// A node says that its promotion has lost nothing.
-        LOSSES_ARE_DENIED
+        LOSSES_ARE_DENIED,
+        /// A primary that has restarted does not ask what the replica that takes over has.
+        SUCCESSORS_ARE_TRUSTED,
+        /// Retention keeps only the newest backups.
+        NO_BACKUP_IS_HELD
     }
 
     /// What one node has, in memory or in its files.
@@ -72,9 +82,30 @@ final class DrillCluster {
         /// Whether its files are those of a replica.
         boolean wasReplica;
 
+        /// Whether it has restarted or replicated since its last own write.
+        boolean beginsAHistory = true;
+
+        /// Whether it has got an older list of backups with its files.
+        boolean forgotABackup;
+
+        /// When it last ran FLUSHALL; 0 if it has not.
+        long flushMs;
+
         SlotHold hold = SlotHold.NONE;
+        final DrillRestarts restarts = new DrillRestarts();
         final Map<String, KnownCopy> known = new TreeMap<>();
         final Map<SetAsideCopy, Set<Integer>> setAside = new LinkedHashMap<>();
+
+        int keys() {
+            return DrillWrites.keys(writes).size();
+        }
+
+        Map.Entry<SetAsideCopy, Set<Integer>> setAside(String name) {
+            return setAside.entrySet().stream()
+                    .filter(kept -> kept.getKey().name().equals(name))
+                    .findFirst()
+                    .orElseThrow();
+        }
     }
 
     /// A backup, or all that an archive has.
@@ -88,7 +119,8 @@ final class DrillCluster {
     /// The nodes that were promoted with damaged files.
     final List<HostPort> exited = new ArrayList<>();
 
-    private final Bug bug;
+    final Bug bug;
+
     private final Map<FakeCluster.Node, Disk> disks = new LinkedHashMap<>();
     private final Set<NodeId> lost = new TreeSet<>();
     private final Map<FakeCluster.Node, KnownCopy> lastServed = new LinkedHashMap<>();
@@ -123,6 +155,7 @@ final class DrillCluster {
                         .forEach(other -> node.known.add(other.id)));
         fake.hasClient = false;
         fake.moreCommands = this::answer;
+        fake.acceptRestartLoss = node -> tell(node, RestartLossRules::accept);
         fake.beforeGossip = this::step;
         settle();
     }
@@ -159,24 +192,41 @@ final class DrillCluster {
         return Objects.requireNonNull(disks.get(node));
     }
 
+    Disk diskAt(String address) {
+        return disk(fake.at(Objects.requireNonNull(HostPort.parse(address))));
+    }
+
     long nowMs() {
         return nowMs;
     }
 
-    /// Clients write only before the disaster or behind a cut, so each shard has one history.
     private void apply(FakeCluster.Node owner, int write) {
         Disk disk = disk(owner);
         disk.writes.add(write);
         promotions.acknowledged.add(write);
+        advance(owner);
+    }
+
+    private void advance(FakeCluster.Node owner) {
+        Disk disk = disk(owner);
         offset += WRITE_BYTES;
-        LogPosition before = disk.lineage.position();
-        var after = new LogPosition(before == null ? owner.id.value() : before.history(), offset);
-        disk.lineage = new DataLineage(List.of(after), disk.lineage.recovered());
+        List<LogPosition> histories = new ArrayList<>(disk.lineage.histories());
+        String history =
+                disk.beginsAHistory || histories.isEmpty()
+                        ? new HistoryStamp(1, owner.epoch).newReplicationId(new Random(offset))
+                        : histories.removeFirst().history();
+        histories.addFirst(new LogPosition(history, offset));
+        disk.beginsAHistory = false;
+        disk.lineage = new DataLineage(histories, disk.lineage.recovered());
     }
 
     /// Clients write to every shard for a minute.
     void write() {
-        nowMs += MINUTE_MS;
+        write(MINUTE_MS);
+    }
+
+    void write(long durationMs) {
+        nowMs += durationMs;
         for (int i = 0; i < DrillWrites.PER_ROUND; i++) {
             int write = ++writes;
             ownerOf(slotOf(write)).ifPresent(owner -> apply(owner, write));
@@ -211,9 +261,56 @@ final class DrillCluster {
                         place.equals(ARCHIVE) ? KnownCopy.Kind.ARCHIVE : KnownCopy.Kind.BACKUP,
                         place,
                         nowMs,
-                        owners().map(node -> new KnownCopy.Part(node.slots, keys(disk(node))))
+                        owners().map(node -> new KnownCopy.Part(node.slots, disk(node).keys()))
                                 .toList());
         up().forEach(node -> disk(node).known.put(place, copy));
+        if (place.equals(BACKUP)) {
+            up().forEach(node -> tell(node, RestartLossRules::backupMade));
+            settle();
+        }
+    }
+
+    private void tell(FakeCluster.Node node, Consumer<RestartLossRules> news) {
+        news.accept(disk(node).restarts.rules);
+        report(node);
+    }
+
+    void flush() {
+        nowMs += 1000;
+        owners().forEach(node -> {
+            disk(node).writes.clear();
+            disk(node).flushMs = nowMs;
+            advance(node);
+        });
+        promotions.acknowledged.clear();
+        settle();
+    }
+
+    /// The members that run are killed, and start with whole files.
+    void restartAll() {
+        List<FakeCluster.Node> running = up().toList();
+        running.forEach(node -> stop(node, true));
+        running.forEach(node -> disk(node).runs = true);
+        settle();
+    }
+
+    /// What `restore --only-missing` and `set-aside merge` do.
+    void addMissing(Set<Integer> source, SlotSet slots, long copyMs) {
+        Set<Integer> kept = DrillWrites.keys(in(source, slots));
+        kept.retainAll(DrillWrites.keys(served()));
+        in(source, slots).stream()
+                .filter(write -> !kept.contains(DrillWrites.keyOf(write)))
+                .forEach(write -> apply(ownerOf(slotOf(write)).orElseThrow(), write));
+        up().forEach(node -> tell(node, rules -> rules.restored(slots, copyMs, kept.size())));
+        settle();
+    }
+
+    boolean reportsALoss() {
+        return up().anyMatch(node -> !RestartLoss.of(node.moreInfo).isEmpty());
+    }
+
+    boolean hadAFalseAlarm() {
+        return disks.values().stream().anyMatch(disk -> disk.restarts.falseAlarm);
     }
 
     /// The place gets all that is served.
@@ -256,6 +353,8 @@ final class DrillCluster {
         });
         if (!interrupted) {
             up().forEach(node -> disk(node).hold = new SlotHold(hold.serial(), SlotSet.EMPTY));
+            up().forEach(node ->
+                    tell(node, rules -> rules.restored(hold.slots(), source.timeMs(), 0)));
         }
         settle();
         return !interrupted;
@@ -278,15 +377,15 @@ final class DrillCluster {
         to.lineage = from.lineage;
     }
 
-    private static int keys(Disk disk) {
-        return DrillWrites.keys(disk.writes).size();
-    }
-
     /// @param killed whether its process ends, so that connections are refused
     void stop(FakeCluster.Node node, boolean killed) {
         Disk disk = disk(node);
         disk.runs = false;
-        disk.fromFiles |= killed;
+        if (killed) {
+            disk.fromFiles = true;
+            disk.beginsAHistory = true;
+            disk.restarts.killed(disk);
+        }
         disk.wasReplica = !node.isPrimary();
         node.up = false;
         node.timesOut = !killed;
@@ -303,6 +402,7 @@ final class DrillCluster {
         disk.writes = new TreeSet<>(writes);
         disk.timeMs = timeMs;
         disk.lineage = lineage;
+        disk.forgotABackup = !Objects.equals(disk.known.get(BACKUP), known.get(BACKUP));
         disk.known.clear();
         disk.known.putAll(known);
         node.record().members.remove(node.id);
@@ -319,8 +419,13 @@ final class DrillCluster {
         up().forEach(node -> disk(node).loading = false);
     }
 
+    /// {@return the present members, also those that are down}
+    Stream<FakeCluster.Node> listed() {
+        return disks.keySet().stream().filter(this::isMember);
+    }
+
     private Stream<FakeCluster.Node> up() {
-        return disks.keySet().stream().filter(node -> disk(node).runs && isMember(node));
+        return listed().filter(node -> disk(node).runs);
     }
 
     private boolean isMember(FakeCluster.Node node) {
@@ -338,7 +443,7 @@ final class DrillCluster {
                                         && other.known.contains(node.id));
     }
 
-    private Stream<FakeCluster.Node> owners() {
+    Stream<FakeCluster.Node> owners() {
         return up().filter(node -> !node.slots.isEmpty());
     }
 
@@ -367,6 +472,7 @@ final class DrillCluster {
                 fake.forgetEverywhere(node);
             }
         }
+        loaded().forEach(this::compareAfterStart);
         // A node that is down has not got a change of the setting.
         boolean allVote = up().noneMatch(node -> node.voters().equals("primaries"));
         List<FakeCluster.Node> voters =
@@ -386,8 +492,32 @@ final class DrillCluster {
                                 == Slot.COUNT;
         up().forEach(node -> promotions.observe(node, disk(node)));
         up().forEach(this::sync);
+        loaded().forEach(node ->
+                disk(node)
+                        .restarts
+                        .tick(roleOf(node), disk(node), headOf(node), disk(headOf(node)), nowMs));
         owned = disks.keySet().stream().collect(Collectors.toMap(node -> node, node -> node.slots));
         disks.keySet().forEach(this::report);
+    }
+
+    private Stream<FakeCluster.Node> loaded() {
+        return up().filter(node -> !disk(node).loading);
+    }
+
+    private void compareAfterStart(FakeCluster.Node node) {
+        Disk disk = disk(node);
+        disk.restarts.start(disk, nowMs);
+        if (disk.fromFiles && bug != Bug.SUCCESSORS_ARE_TRUSTED) {
+            loaded().filter(other -> node.id.equals(other.primary))
+                    .forEach(replica -> disk.restarts.compare(replica.id, disk(replica)));
+        }
+    }
+
+    private Role roleOf(FakeCluster.Node node) {
+        if (node.record().lossless || headOf(node).slots.isEmpty()) {
+            return Role.OTHER;
+        }
+        return !node.isPrimary() ? Role.REPLICA : serves ? Role.SERVING : Role.WAITING;
     }
 
     /// Slots that leave a primary for another shard take their keys along.
@@ -453,8 +583,9 @@ final class DrillCluster {
             }
             copy(disk(primary), disk);
             disk.damaged = false;
+            disk.beginsAHistory = true;
         } else {
-            lastServed.put(node, copyOf(KnownCopy.Kind.LAST_SERVED, node, nowMs, keys(disk)));
+            lastServed.put(node, copyOf(KnownCopy.Kind.LAST_SERVED, node, nowMs, disk.keys()));
         }
         disk.epoch = primary.epoch;
         disk.timeMs = nowMs;
@@ -479,9 +610,9 @@ final class DrillCluster {
                             reason,
                             nowMs,
                             disk.timeMs,
-                            keys(disk),
+                            disk.keys(),
                             1,
-                            DrillWrites.slotsOf(disk.writes),
+                            DrillWrites.slotsOf(disk.writes).union(headOf(node).slots),
                             disk.lineage.position()),
                     Set.copyOf(disk.writes));
         }
@@ -500,7 +631,7 @@ final class DrillCluster {
         info.clear();
         info.put("server_time_usec", nowMs + "000");
         info.put("loading", disk.loading ? "1" : "0");
-        info.put("db0", "keys=" + keys(disk));
+        info.put("db0", "keys=" + disk.keys());
         info.put("file_awaiting_repair", disk.damaged ? "1" : "0");
         info.put(DataLineage.FIELD, disk.lineage.encode());
         info.putAll(promotions.reportOf(node));
@@ -524,6 +655,10 @@ final class DrillCluster {
                         disk.known.values().stream(),
                         serves || disk.fromFiles ? Stream.of() : lastServed.values().stream())
                 .forEach(copy -> info.put(KnownCopy.FIELD_PREFIX + info.size(), copy.toString()));
+        disk.restarts
+                .rules
+                .losses()
+                .forEach(loss -> info.put(RestartLoss.FIELD_PREFIX + info.size(), loss.encode()));
         disk.setAside
                 .keySet()
                 .forEach(

@@ -10,6 +10,7 @@ import dev.dunlin.controlplane.events.EventRecorder;
 import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.health.Remedy;
 import dev.dunlin.controlplane.inventory.Inventory;
+import dev.dunlin.controlplane.inventory.LostWrites;
 import dev.dunlin.controlplane.nodeclient.Survivors;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
 import dev.dunlin.controlplane.workflow.plan.Plan;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -52,10 +54,15 @@ final class DrillOperator {
     /// The slots for which a recovery had to choose the data.
     SlotSet recovered = SlotSet.EMPTY;
 
+    /// The last refusal that the operator has not dealt with.
+    Optional<Refused> refusal = Optional.empty();
+
     Runnable beforeCheck = () -> {};
 
     /// Happens when a recovery is planned, and has not started.
     Runnable afterPlan = () -> {};
+
+    Consumer<LostWrites> beforeAccept = _ -> {};
 
     /// The next recovery ends at this call to a node; at a negative one, in the middle of its load.
     int interruptAt;
@@ -131,11 +138,77 @@ final class DrillOperator {
         }
     }
 
-    private interface Planning {
+    /// Follows the advice for `DATA_LOST` until the finding is gone. Nodes that are down are gone for good.
+    ///
+    /// @param backups those that exist, by their addresses
+    void resolveLosses(Map<String, DrillCluster.Stored> backups) throws Exception {
+        for (int round = 0; round < ROUNDS_MAX; round++) {
+            Verdict verdict = check();
+            Optional<Finding> found =
+                    verdict.findings().stream()
+                            .filter(finding -> finding.check() == Finding.Check.DATA_LOST)
+                            .findFirst();
+            if (found.isEmpty()) {
+                return;
+            }
+            Remedy remedy = found.get().remedy();
+            log.add(found.get().evidence() + ": " + remedy.line() + " # " + remedy.note());
+            // A dry run shows the values that differ, and this operator needs none of them.
+            List<String> words =
+                    remedy.arguments().isEmpty() || remedy.arguments().contains("--dry-run")
+                            ? remedy.advice().commands().getLast().words()
+                            : remedy.arguments();
+            if (words.contains("accept-data-loss")) {
+                verdict.inventory().lostWrites().stream()
+                        .filter(lost -> lost.node().name().equals(words.get(2)))
+                        .forEach(beforeAccept);
+                run(changes -> changes.acceptLoss(words.get(2), false));
+            } else {
+                load(words, backups);
+            }
+        }
+        wrong.add("the advice has not ended DATA_LOST");
+    }
+
+    private void load(List<String> words, Map<String, DrillCluster.Stored> backups) {
+        if (words.contains("set-aside")) {
+            var copy = cluster.diskAt(words.get(3)).setAside(words.get(4));
+            cluster.addMissing(copy.getValue(), copy.getKey().slots(), copy.getKey().dataMs());
+            return;
+        }
+        DrillCluster.Stored source =
+                (words.contains("--to-time") ? cluster.stored : backups).get(words.get(2));
+        if (source == null) {
+            wrong.add("the advice names a backup that does not exist");
+            return;
+        }
+        String slots = words.get(words.indexOf("--slots") + 1);
+        cluster.addMissing(
+                source.writes(), SlotSet.parse(slots.replace(',', ' ')), source.timeMs());
+    }
+
+    interface Planning {
         Plan plan(Changes changes) throws Refused;
     }
 
-    private void recover(List<String> words) throws Exception {
+    /// {@return why a command is refused} It does not run if it is not.
+    Optional<Refused> refusalOf(Planning planning) throws IOException {
+        try (var harness = new Harness(directory, cluster.fake)) {
+            var _ = planning.plan(harness.changes);
+            return Optional.empty();
+        } catch (Refused refused) {
+            log.add("  refused: " + refused.text() + "; next: " + refused.nextCommand());
+            return Optional.of(refused);
+        }
+    }
+
+    void endWorkflow(String id) throws Exception {
+        try (var harness = new Harness(directory, cluster.fake)) {
+            cancel(harness, id);
+        }
+    }
+
+    void recover(List<String> words) throws Exception {
         String place = words.contains("--from") ? words.get(words.indexOf("--from") + 1) : null;
         DrillCluster.Stored source =
                 place == null ? null : Objects.requireNonNull(cluster.stored.get(place), place);
@@ -184,7 +257,7 @@ final class DrillOperator {
     }
 
     /// {@return the plan, if it has run to its end}
-    private @Nullable Plan run(Planning planning) throws Exception {
+    @Nullable Plan run(Planning planning) throws Exception {
         var client = new FakeNodeClient(cluster.fake);
         try (var harness = new Harness(directory, cluster.fake, client)) {
             harness.runner.onChange(recorder::workflowChanged);
@@ -208,13 +281,13 @@ final class DrillOperator {
             log.add("  interrupted before its start");
         } catch (Refused refused) {
             log.add("  refused: " + refused.text() + "; next: " + refused.nextCommand());
+            refusal = Optional.of(refused);
             Matcher cancel =
                     Pattern.compile("workflow (?:cancel|resume) (\\S+)(,| \\(or cancel)")
                             .matcher(refused.nextCommand());
             if (cancel.find()) {
-                try (var harness = new Harness(directory, cluster.fake)) {
-                    cancel(harness, cancel.group(1));
-                }
+                endWorkflow(cancel.group(1));
+                refusal = Optional.empty();
             }
         }
         return null;

@@ -56,7 +56,7 @@ final class DrillWrites {
         return write > PER_ROUND && write % 4 == 0;
     }
 
-    private static int keyOf(int write) {
+    static int keyOf(int write) {
         if (deletes(write)) {
             return write - PER_ROUND - 3;
         }

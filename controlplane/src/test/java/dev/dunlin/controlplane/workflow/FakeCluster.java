@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +64,9 @@ public final class FakeCluster {
 
     /// Answers commands in place of [FakeCommands], or returns null.
     BiFunction<Node, List<String>, @Nullable Reply> moreCommands = (_, _) -> null;
+
+    /// What a node does when the loss of its restarts is accepted.
+    Consumer<Node> acceptRestartLoss = _ -> {};
 
     /// The commands that each slot gets between two polls of CLUSTER SLOT-LOAD.
     final long[] commandsOfSlot = new long[Slot.COUNT];

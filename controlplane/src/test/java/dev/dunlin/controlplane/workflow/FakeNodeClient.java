@@ -706,8 +706,8 @@ public final class FakeNodeClient implements NodeClient {
     }
 
     @Override
-    public void acceptRestartLoss(HostPort address) {
-        throw new UnsupportedOperationException("fake nodes record no losses in restarts");
+    public void acceptRestartLoss(HostPort address) throws NodeException {
+        send(address, cluster.acceptRestartLoss::accept);
     }
 
     @Override

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -51,9 +52,15 @@ public final class UntidyDrill {
         NEVER
     }
 
+    private static final Pattern DELETED = Pattern.compile("(keys|those) that were deleted");
+    private static final List<Fate> RESTARTS =
+            List.of(Fate.GONE, Fate.LOADING, Fate.EMPTY, Fate.STALE, Fate.STALE, Fate.DAMAGED);
+
     final DrillCluster cluster;
     final DrillOperator operator;
+    final DrillAftermath aftermath;
 
+    private final DrillBackups backups;
     private final Path directory;
     private final Random random;
     private final Map<FakeCluster.Node, Fate> fates = new LinkedHashMap<>();
@@ -73,7 +80,17 @@ public final class UntidyDrill {
         random = new Random(new SplittableRandom(seed).nextLong());
         cluster = new DrillCluster(random.nextInt(4) == 0 ? 1 : 3, random.nextBoolean(), bug);
         operator = new DrillOperator(directory, cluster);
+        backups = new DrillBackups(cluster, 1 + random.nextInt(2));
+        aftermath = new DrillAftermath(cluster, operator, backups, random);
+        // After a power cut, all nodes return at once, so the cluster often heals without an
+        // operator.
+        boolean powerCut = random.nextInt(3) == 0;
         for (FakeCluster.Node node : cluster.members) {
+            if (powerCut) {
+                fates.put(node, RESTARTS.get(random.nextInt(RESTARTS.size())));
+                returns.put(node, Return.BEFORE);
+                continue;
+            }
             Fate fate =
                     random.nextInt(7) == 0
                             ? Fate.WELL
@@ -113,6 +130,9 @@ public final class UntidyDrill {
         strike();
         operator.afterPlan = () -> resume(Return.DURING);
         operator.interruptAt = List.of(0, 0, -1, 1 + random.nextInt(200)).get(random.nextInt(4));
+        if (random.nextInt(3) == 0) {
+            new DrillDetour(cluster, operator).take(random);
+        }
         boolean served = operator.attend();
         resume(Return.DURING);
         resume(Return.AFTER);
@@ -121,7 +141,9 @@ public final class UntidyDrill {
             return List.of("the advice has not led to a cluster that serves");
         }
         operator.replaceNodes();
-        return judge();
+        judge();
+        aftermath.play();
+        return operator.wrong;
     }
 
     /// Backups are made regularly, so every node has heard of their place.
@@ -130,21 +152,21 @@ public final class UntidyDrill {
                 Stream.of(DrillCluster.BACKUP, DrillCluster.ARCHIVE)
                         .filter(_ -> random.nextBoolean())
                         .toList();
-        cluster.write();
-        places.forEach(cluster::back);
-        cluster.write();
+        long roundMs = random.nextBoolean() ? 20_000 : 60_000;
+        cluster.write(roundMs);
+        places.forEach(this::back);
+        cluster.write(roundMs);
         Map<FakeCluster.Node, Runnable> oldFiles = new HashMap<>();
-        for (FakeCluster.Node node : cluster.members) {
-            DrillCluster.Disk disk = cluster.disk(node);
-            Set<Integer> writes = Set.copyOf(disk.writes);
-            Map<String, KnownCopy> known = Map.copyOf(disk.known);
-            long timeMs = disk.timeMs;
-            DataLineage lineage = disk.lineage;
-            oldFiles.put(node, () -> cluster.putBack(node, writes, lineage, timeMs, known));
-        }
-        cluster.write();
-        places.stream().filter(_ -> random.nextBoolean()).forEach(cluster::back);
-        cluster.write();
+        cluster.members.forEach(node -> oldFiles.put(node, presentFiles(node)));
+        Runnable someSave =
+                () ->
+                        oldFiles.replaceAll(
+                                (node, old) -> random.nextInt(4) == 0 ? presentFiles(node) : old);
+        cluster.write(roundMs);
+        places.stream().filter(_ -> random.nextBoolean()).forEach(this::back);
+        someSave.run();
+        cluster.write(roundMs);
+        someSave.run();
         if (random.nextInt(3) == 0) {
             interruptWorkflow();
         }
@@ -186,6 +208,30 @@ public final class UntidyDrill {
         resume(Return.BEFORE);
     }
 
+    private void back(String place) {
+        if (place.equals(DrillCluster.BACKUP)) {
+            backups.run();
+        } else {
+            cluster.back(place);
+        }
+    }
+
+    /// {@return what puts the node's present files back}
+    private Runnable presentFiles(FakeCluster.Node node) {
+        DrillCluster.Disk disk = cluster.disk(node);
+        Set<Integer> writes = Set.copyOf(disk.writes);
+        Map<String, KnownCopy> known = Map.copyOf(disk.known);
+        long timeMs = disk.timeMs;
+        DataLineage lineage = disk.lineage;
+        return () ->
+                cluster.putBack(
+                        node,
+                        writes,
+                        lineage,
+                        timeMs,
+                        random.nextBoolean() ? known : Map.copyOf(disk.known));
+    }
+
     /// Leaves a failover or a migration unfinished in the journal.
     private void interruptWorkflow() throws Exception {
         var client = new FakeNodeClient(cluster.fake);
@@ -217,7 +263,7 @@ public final class UntidyDrill {
         cluster.settle();
     }
 
-    private List<String> judge() throws Exception {
+    private void judge() throws Exception {
         List<String> wrong = operator.wrong;
         Set<Integer> served = cluster.served();
         Set<Integer> missing = new TreeSet<>(left);
@@ -254,7 +300,6 @@ public final class UntidyDrill {
                                 .anyMatch(finding -> finding.object().equals("node " + node.id)))) {
             wrong.add("the advice has not replaced a reinstalled member");
         }
-        return wrong;
     }
 
     /// Deletes the copies that `check` calls needless, and works out what each advised merge would add.
@@ -265,30 +310,23 @@ public final class UntidyDrill {
                 continue;
             }
             operator.log.add(finding.evidence() + ": " + finding.remedy().line());
-            DrillCluster.Disk disk = diskAt(words.get(3));
+            DrillCluster.Disk disk = cluster.diskAt(words.get(3));
             String name = words.get(4);
             if (words.contains("delete")) {
                 disk.setAside.keySet().removeIf(copy -> copy.name().equals(name));
                 continue;
             }
-            Set<Integer> writes = name.startsWith("--") ? disk.writes : setAside(disk, name);
+            Set<Integer> writes =
+                    name.startsWith("--") ? disk.writes : disk.setAside(name).getValue();
             if (Collections.disjoint(DrillWrites.keys(writes), DrillWrites.deletedKeys(served))) {
                 continue;
             }
             if (served.containsAll(writes) && !migrated) {
                 wrong.add("an advised merge brings back only deleted keys");
-            } else if (!finding.evidence().contains("keys that were deleted")) {
+            } else if (!DELETED.matcher(finding.evidence() + finding.remedy().note()).find()) {
                 wrong.add("an advised merge brings back deleted keys without a warning");
             }
         }
-    }
-
-    private static Set<Integer> setAside(DrillCluster.Disk disk, String name) {
-        return disk.setAside.entrySet().stream()
-                .filter(kept -> kept.getKey().name().equals(name))
-                .findFirst()
-                .orElseThrow()
-                .getValue();
     }
 
     private Set<Integer> writesOf(Copy copy) {
@@ -298,13 +336,11 @@ public final class UntidyDrill {
                     Objects.requireNonNull(cluster.stored.get(copy.place())).writes();
             // A member without an address has no files either.
             case NODE, LOST_NODE ->
-                    HostPort.parse(copy.place()) == null ? Set.of() : diskAt(copy.place()).writes;
-            case SET_ASIDE -> setAside(diskAt(copy.place()), copy.name());
+                    HostPort.parse(copy.place()) == null
+                            ? Set.of()
+                            : cluster.diskAt(copy.place()).writes;
+            case SET_ASIDE -> cluster.diskAt(copy.place()).setAside(copy.name()).getValue();
         };
-    }
-
-    private DrillCluster.Disk diskAt(String address) {
-        return cluster.disk(cluster.fake.at(Objects.requireNonNull(HostPort.parse(address))));
     }
 
     @Override
