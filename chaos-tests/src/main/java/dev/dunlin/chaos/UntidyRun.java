@@ -35,7 +35,8 @@ import picocli.CommandLine.Option;
             "Untidy disasters. The seed draws for each node whether it is gone, cut off, frozen, loading, empty, stale, damaged or reinstalled, and when it returns. It also draws a backup,"
                     + " an archive, a running migration and an interrupted command. A scripted operator then does only what clusterctl advises. Each write that any"
                     + " copy still had must be served, or be in a copy that check names."
-                    + " No deleted key or older value may return without a warning, and no event may deny a loss.",
+                    + " No deleted key or older value may return without a warning, and no event may deny a loss."
+                    + " The loss of writes that a backup has must be reported, and backup --keep must keep their copy, also after a flush.",
             "",
             "Each drill forms a new cluster. clusterctl.log in its directory has the output of every command. Without root, nodes are frozen instead of cut off.",
             ""

@@ -64,6 +64,16 @@ record Batches(Cluster cluster) {
         }
     }
 
+    /// Deletes all keys, and writes a new one, as a client would that goes on.
+    void flush(List<ChaosNode> nodes) {
+        for (ChaosNode node : nodes) {
+            // Only the primaries take these.
+            try (NodeProbe probe = cluster.probe(node, LIMIT)) {
+                probe.invokeAll(List.of(List.of("FLUSHALL"), List.of("SET", latest(0), "0")));
+            }
+        }
+    }
+
     /// Makes the append-only files of a shard long.
     void lengthenLog(int shard) {
         List<List<String>> writes =

@@ -9,15 +9,19 @@ import dev.dunlin.chaos.cluster.NodeProbe;
 import dev.dunlin.chaos.cluster.Tool;
 import dev.dunlin.chaos.nemesis.Clusterctl;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Plays one untidy drill in a cluster: the writes and backups, the disaster, the operator's work, and the return of the nodes.
@@ -61,6 +65,11 @@ public final class UntidyDrill {
         }
         List<Integer> afterRecovery = awaitServed();
         JsonNode events = operator.events();
+        List<String> reporting = operator.nodesWithLosses();
+        boolean kept =
+                afterRecovery.stream().allMatch(count -> count >= plan.backupBatches())
+                        || outlastsTwoRuns(newestBackup());
+        BitSet restored = operator.restoreLosses();
         operator.settleCopies(() -> batches.read(harms.present()), plan.migrates());
         operator.replaceNodes();
         JsonNode inventory = operator.inventory();
@@ -88,17 +97,63 @@ public final class UntidyDrill {
             broken.addAll(
                     UntidyRules.judgeLoss(
                             outcome, operator.warned.get(slot), possibleLosses(events, shard)));
+            broken.addAll(
+                    UntidyRules.judgeBackedUp(
+                            outcome,
+                            plan.backupBatches(),
+                            reporting.stream().anyMatch(node -> isInShard(node, outcome.shard())),
+                            kept,
+                            restored.get(slot) ? outcome.merged() : -1));
+        }
+        if (plan.backupBatches() > 0
+                && afterMerges.stream().anyMatch(count -> count > 0)
+                && !outlastsAFlush()) {
+            broken.add("retention has deleted the last backup from before a flush");
         }
         return new Result(true, operator.commands, broken);
     }
 
+    private boolean outlastsAFlush() throws IOException {
+        runBackupJob();
+        batches.flush(harms.present());
+        return outlastsTwoRuns(newestBackup());
+    }
+
+    private boolean outlastsTwoRuns(Path backup) {
+        runBackupJob();
+        runBackupJob();
+        return Files.exists(backup.resolve("SHA256SUMS"));
+    }
+
+    /// A node that was declared lost still answers, but is no seed.
+    private void runBackupJob() {
+        List<ChaosNode> seeds = harms.present().stream().filter(this::serves).toList();
+        require(
+                clusterctl.runAt(
+                        seeds,
+                        List.of("backup", clusterctl.file("backups").toString(), "--keep", "1")));
+    }
+
+    private boolean serves(ChaosNode node) {
+        try (NodeProbe probe = cluster.probe(node)) {
+            return probe.field("cluster_state", "CLUSTER", "INFO").filter("ok"::equals).isPresent();
+        }
+    }
+
+    private Path newestBackup() throws IOException {
+        try (Stream<Path> backups = Files.list(clusterctl.file("backups"))) {
+            return backups.filter(Files::isDirectory).max(Comparator.naturalOrder()).orElseThrow();
+        }
+    }
+
+    private boolean isInShard(String address, int shard) {
+        return harms.addresses().contains(address)
+                && harms.addresses().indexOf(address) % plan.shards() == shard;
+    }
+
     /// {@return for each event about the leader of a shard, whether it admits a loss}
     private List<Boolean> possibleLosses(JsonNode events, int shard) {
-        Predicate<JsonNode> inShard =
-                name ->
-                        harms.addresses().contains(name.asText())
-                                && harms.addresses().indexOf(name.asText()) % plan.shards()
-                                        == shard;
+        Predicate<JsonNode> inShard = name -> isInShard(name.asText(), shard);
         return events.valueStream()
                 .map(event -> event.path("status"))
                 .filter(event ->
@@ -166,7 +221,7 @@ public final class UntidyDrill {
     private static void require(Clusterctl.Result result) {
         if (!result.isDone()) {
             throw new HarnessException(
-                    "clusterctl has failed before the disaster: " + result.summary());
+                    "a routine command of clusterctl has failed: " + result.summary());
         }
     }
 
@@ -201,9 +256,7 @@ public final class UntidyDrill {
                     || (probe.field("data_from_files", "INFO", "cluster")
                                     .filter("0"::equals)
                                     .isPresent()
-                            && probe.field("cluster_state", "CLUSTER", "INFO")
-                                    .filter("ok"::equals)
-                                    .isPresent()
+                            && serves(node)
                             && probe.field("master_link_status", "INFO", "replication")
                                     .filter("down"::equals)
                                     .isEmpty());

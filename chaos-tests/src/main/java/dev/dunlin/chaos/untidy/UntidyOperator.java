@@ -140,6 +140,38 @@ final class UntidyOperator {
                 .toList();
     }
 
+    /// {@return the addresses of the nodes for which `check` reports `DATA_LOST`}
+    List<String> nodesWithLosses() {
+        return Advice.document(check())
+                .at("/status/findings")
+                .valueStream()
+                .filter(finding -> finding.path("id").asText().equals("DATA_LOST"))
+                .map(finding -> finding.path("object").asText().replace("node ", ""))
+                .toList();
+    }
+
+    /// Loads the missing keys from the backups and archives that `check` names. {@return their slots}
+    BitSet restoreLosses() {
+        var slots = new BitSet();
+        for (List<String> words : advised("restore")) {
+            commands.add("restore");
+            // A load fails if slots move meanwhile, and its error advises waiting for that to end.
+            Cluster.await(
+                    LIMIT,
+                    PAUSE,
+                    () ->
+                            Advice.document(
+                                            clusterctl
+                                                    .run(List.of("status", "-o", "json"))
+                                                    .output())
+                                    .at("/status/running")
+                                    .isEmpty());
+            require(words);
+            add(words.get(words.indexOf("--slots") + 1).replace(',', ' '), slots);
+        }
+        return slots;
+    }
+
     /// Replaces the members whose servers were reinstalled.
     void replaceNodes() {
         for (List<String> words : advised("replace-node")) {

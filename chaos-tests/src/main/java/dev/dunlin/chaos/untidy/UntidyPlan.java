@@ -33,6 +33,9 @@ public record UntidyPlan(
     static final int BATCHES = 4;
     static final int STALE_BATCHES = 2;
 
+    private static final List<Harm> RESTARTS =
+            List.of(Harm.GONE, Harm.EMPTY, Harm.STALE, Harm.STALE, Harm.DAMAGED);
+
     enum Harm {
         NONE,
         /// It is killed. If it never returns, its files are gone too.
@@ -84,9 +87,13 @@ public record UntidyPlan(
         int count = shards == 1 ? 3 : 6;
         // Without any node, there is no cluster to recover.
         int present = random.nextInt(count);
+        // After a power cut, all nodes return at once, so the cluster often heals without an
+        // operator.
+        boolean powerCut = random.nextInt(3) == 0;
+        List<Harm> harms = powerCut ? RESTARTS : List.of(Harm.values());
         List<Fate> nodes = new ArrayList<>();
         for (int node = 0; node < count; node++) {
-            Harm harm = Harm.values()[random.nextInt(Harm.values().length)];
+            Harm harm = harms.get(random.nextInt(harms.size()));
             if (harm == Harm.REINSTALLED && node == present) {
                 harm = Harm.DAMAGED;
             }
@@ -94,7 +101,12 @@ public record UntidyPlan(
                 harm = Harm.EMPTY;
             }
             Return back = Return.values()[random.nextInt(Return.values().length)];
-            nodes.add(new Fate(harm, harm == Harm.NONE || node == present ? Return.BEFORE : back));
+            nodes.add(
+                    new Fate(
+                            harm,
+                            powerCut || harm == Harm.NONE || node == present
+                                    ? Return.BEFORE
+                                    : back));
         }
         return new UntidyPlan(
                 seed,

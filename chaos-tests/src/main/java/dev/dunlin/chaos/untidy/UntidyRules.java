@@ -90,6 +90,30 @@ final class UntidyRules {
         return broken;
     }
 
+    /// {@return what is wrong if a shard serves without batches that the last backup has}
+    ///
+    /// @param reported whether `check` has had `DATA_LOST` for one of its nodes
+    /// @param kept whether that backup has outlasted two runs of `backup --keep 1`
+    /// @param restored how many batches it serves after the advised restore; -1 if none was advised
+    static List<String> judgeBackedUp(
+            Outcome outcome, int backupBatches, boolean reported, boolean kept, int restored) {
+        List<String> broken = new ArrayList<>();
+        if (outcome.served() >= backupBatches) {
+            return broken;
+        }
+        String loss = "shard %d lacks batches that a backup has, but ".formatted(outcome.shard());
+        if (!reported) {
+            broken.add(loss + "check does not report DATA_LOST");
+        }
+        if (!kept) {
+            broken.add(loss + "retention has deleted that backup");
+        }
+        if (restored >= 0 && restored < backupBatches) {
+            broken.add(loss + "the advised restore has not brought them back");
+        }
+        return broken;
+    }
+
     /// {@return the broken promises}
     ///
     /// @param addresses those of the plan's nodes

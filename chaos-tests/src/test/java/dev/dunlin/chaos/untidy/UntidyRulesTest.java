@@ -39,6 +39,23 @@ class UntidyRulesTest {
                 new UntidyRules.Outcome(0, recovered, served, merged, Set.of(named)));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "3, false, false, -1, ''",
+        "2, true, true, 3, ''",
+        "2, false, true, -1, does not report",
+        "2, true, false, -1, retention has deleted",
+        "2, true, true, 2, has not brought them back"
+    })
+    void givenABackupOfThreeBatches_whenFewerAreServed_thenThatMustBeReportedKeptAndRestored(
+            int served, boolean reported, boolean kept, int restored, String broken) {
+        var outcome = new UntidyRules.Outcome(0, false, served, served, Set.of());
+
+        assertThat(UntidyRules.judgeBackedUp(outcome, 3, reported, kept, restored))
+                .hasSize(broken.isEmpty() ? 0 : 1)
+                .allMatch(text -> text.contains(broken));
+    }
+
     @Test
     void givenAllWritesAreMergedOrNamed_whenJudged_thenNothingIsBroken() {
         assertThat(judge(0, true, 2, 4)).isEmpty();
