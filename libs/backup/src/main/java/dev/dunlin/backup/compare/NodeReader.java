@@ -42,6 +42,11 @@ final class NodeReader implements Closeable {
             this.key = blob(key).array();
         }
 
+        /// A module's value of unknown size is read alone.
+        long replyBytes() {
+            return bytes == ValueSizes.UNKNOWN ? Integer.MAX_VALUE : bytes;
+        }
+
         boolean isLarge() {
             return bytes > PartReader.BYTES;
         }
@@ -180,14 +185,11 @@ final class NodeReader implements Closeable {
                 whole.add(item);
             }
         }
-        long bytesMax = link.rules().pipelineBytes();
-        // A module's value of unknown size is read alone.
-        for (List<Item> pipeline :
-                ReadBudgetRules.groups(
-                        whole,
-                        item -> item.bytes == ValueSizes.UNKNOWN ? bytesMax : item.bytes,
-                        bytesMax)) {
-            dump(pipeline, horizonMs);
+        for (int from = 0; from < whole.size(); ) {
+            List<Item> next =
+                    link.rules().nextPipeline(whole.subList(from, whole.size()), Item::replyBytes);
+            dump(next, horizonMs);
+            from += next.size();
         }
         return items.stream().map(item -> Objects.requireNonNull(item.result)).toList();
     }

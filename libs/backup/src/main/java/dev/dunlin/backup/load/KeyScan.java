@@ -165,20 +165,16 @@ final class KeyScan {
         }
         long[] payloadBytes = new long[names.size()];
         written = -1;
-        if (existing.stream().anyMatch(key -> key.bytes == ValueSizes.UNKNOWN)) {
-            for (int from = 0; from < existing.size(); ) {
-                int count = Math.min(unsized.count(), existing.size() - from);
-                unsized.adapt(
-                        count, dump(existing.subList(from, from + count), file, payloadBytes));
-                from += count;
-            }
-        } else {
-            for (List<Key> pipeline :
-                    ReadBudgetRules.groups(
-                            existing, key -> key.bytes, source.rules().pipelineBytes())) {
-                requireRoom(pipeline.getFirst());
-                dump(pipeline, file, payloadBytes);
-            }
+        boolean sized = existing.stream().noneMatch(key -> key.bytes == ValueSizes.UNKNOWN);
+        for (int from = 0; from < existing.size(); ) {
+            List<Key> left = existing.subList(from, existing.size());
+            List<Key> next =
+                    sized
+                            ? source.rules().nextPipeline(left, key -> key.bytes)
+                            : left.subList(0, Math.min(unsized.count(), left.size()));
+            requireRoom(next.getFirst());
+            unsized.adapt(next.size(), dump(next, file, payloadBytes));
+            from += next.size();
         }
         return payloadBytes;
     }

@@ -74,20 +74,29 @@ public final class ReadBudgetRules {
         return bytes - Math.max(PIPELINE_BYTES_MAX, maxmemory / 10) <= freeBytes;
     }
 
+    /// {@return the first of the values, as many as one pipeline may ask for} That is at least one.
+    public <T> List<T> nextPipeline(List<T> values, ToLongFunction<T> bytes) {
+        return firstGroup(values, bytes, pipelineBytes());
+    }
+
     /// {@return the items in their order, in groups of at most so many bytes} A larger item is alone in its group.
     public static <T> List<List<T>> groups(List<T> items, ToLongFunction<T> bytes, long bytesMax) {
         List<List<T>> groups = new ArrayList<>();
-        long sum = 0;
-        for (T item : items) {
-            long own = bytes.applyAsLong(item);
-            if (groups.isEmpty() || sum + own > bytesMax) {
-                groups.add(new ArrayList<>());
-                sum = 0;
-            }
-            groups.getLast().add(item);
-            sum += own;
+        for (int from = 0; from < items.size(); from += groups.getLast().size()) {
+            groups.add(firstGroup(items.subList(from, items.size()), bytes, bytesMax));
         }
         return groups;
+    }
+
+    private static <T> List<T> firstGroup(List<T> items, ToLongFunction<T> bytes, long bytesMax) {
+        long sum = bytes.applyAsLong(items.getFirst());
+        for (int count = 1; count < items.size(); count++) {
+            sum += bytes.applyAsLong(items.get(count));
+            if (sum > bytesMax) {
+                return items.subList(0, count);
+            }
+        }
+        return items;
     }
 
     /// {@return how long to wait, so that the server spends at most half of its time on the reader}

@@ -47,7 +47,7 @@ class ReadBudgetRulesTest {
         assertThat(observe(200, 100, 8, 9)).isFalse();
         assertThat(rules.pipelineBytes()).isEqualTo(ReadBudgetRules.PIPELINE_BYTES_MIN);
         observe(200, 100, 8, 1);
-        assertThat(rules.pipelineBytes()).isEqualTo(ReadBudgetRules.PIPELINE_BYTES_MAX);
+        assertThat(rules.nextPipeline(List.of(1, 3, 1), mib -> mib << 20)).containsExactly(1, 3);
     }
 
     @ParameterizedTest
