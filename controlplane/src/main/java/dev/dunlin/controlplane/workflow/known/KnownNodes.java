@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -102,14 +103,14 @@ public final class KnownNodes {
     private Optional<Candidate> searchAsCommand(SearchRules rules) {
         String id = leads.clusterId();
         var recalled = new AtomicBoolean();
+        Supplier<KnownCluster> remembered =
+                () -> {
+                    recalled.set(true);
+                    return recall();
+                };
         Optional<Candidate> found =
-                rules.first(
-                        confirmed ? addresses() : seeds(),
-                        id,
-                        () -> {
-                            recalled.set(true);
-                            return recall();
-                        });
+                rules.first(confirmed ? addresses() : seeds(), id, remembered)
+                        .map(node -> rules.unlessOutdated(node, seeds(), remembered));
         if (found.isPresent()) {
             confirmed = !id.isEmpty();
         } else if (!confirmed) {

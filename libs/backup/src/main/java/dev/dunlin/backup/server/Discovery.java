@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -153,6 +154,11 @@ public final class Discovery {
         var recalled = new AtomicBoolean();
         try (var questions = new SeedQuestions(connect, asksOnlyForNodes())) {
             List<HostPort> seeds = joined(id.isEmpty() ? List.of() : known.addresses(), given);
+            Supplier<KnownCluster> remembered =
+                    () -> {
+                        recalled.set(true);
+                        return leads.recall();
+                    };
             var rules = new SearchRules(questions);
             Optional<Candidate> found =
                     isFirst
@@ -164,16 +170,10 @@ public final class Discovery {
             if (found.isEmpty()) {
                 questions.bePatient();
                 rules = new SearchRules(questions);
-                found =
-                        isFirst
-                                ? rules.first(
-                                        seeds,
-                                        id,
-                                        () -> {
-                                            recalled.set(true);
-                                            return leads.recall();
-                                        })
-                                : rules.again(known, seeds);
+                found = isFirst ? rules.first(seeds, id, remembered) : rules.again(known, seeds);
+            }
+            if (isFirst && found.isPresent()) {
+                found = Optional.of(rules.unlessOutdated(found.get(), seeds, remembered));
             }
             if (Thread.currentThread().isInterrupted()) {
                 throw Parallel.interrupted();

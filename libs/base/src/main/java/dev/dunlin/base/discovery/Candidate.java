@@ -8,7 +8,9 @@ import org.jspecify.annotations.Nullable;
 /// A node that has answered, and how far its view of the cluster can be trusted.
 ///
 /// @param identity its own or, for a node of Redis or of an early release, that of its peers; null if none has one
-public record Candidate(NodeView view, Standing standing, @Nullable ClusterIdentity identity) {
+/// @param isolated whether it lists peers, and none of them answers
+public record Candidate(
+        NodeView view, Standing standing, @Nullable ClusterIdentity identity, boolean isolated) {
     /// The best comes first.
     public enum Standing {
         /// Its peers list it, or none of them answers, or a recovery has left only this node.

@@ -83,7 +83,7 @@ public final class Leads {
         if (recalled && !seeds.contains(found.address())) {
             listener.onSeedsReplaced(found.address().toString());
         }
-        if (found.identity() != null) {
+        if (found.identity() != null && !found.isolated()) {
             save(found.identity(), found.view().members());
         }
     }

@@ -63,6 +63,10 @@ public record NodeView(HostPort address, List<ClusterNode> nodes, Map<String, St
         return other.self().filter(node -> nodeIds().contains(node.id())).isPresent();
     }
 
+    long currentEpoch() {
+        return Info.number(clusterInfo, "cluster_current_epoch", 0);
+    }
+
     boolean hasSlots() {
         return nodes.stream().anyMatch(node -> !node.slots().isEmpty());
     }

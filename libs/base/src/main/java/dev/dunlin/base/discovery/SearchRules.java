@@ -75,6 +75,34 @@ public final class SearchRules {
                 .min(Comparator.comparing(Candidate::standing));
     }
 
+    /// {@return `found`, or a node that has left it behind} Call it with the result of [#first].
+    ///
+    /// A node whose peers are all silent is either the only survivor, or a removed node whose peers have been replaced too. It is the
+    /// second if its cluster lives on elsewhere without it.
+    public Candidate unlessOutdated(
+            Candidate found, List<HostPort> seeds, Supplier<KnownCluster> remembered) {
+        String id = found.clusterId();
+        if (!found.isolated() || id.isEmpty()) {
+            return found;
+        }
+        var elsewhere = new ArrayList<>(seeds);
+        KnownCluster known = remembered.get();
+        if (known.id().equals(id)) {
+            elsewhere.addAll(known.addresses());
+        }
+        elsewhere.removeAll(found.view().members());
+        return best(
+                        elsewhere,
+                        id,
+                        other ->
+                                other.clusterId().equals(id)
+                                        && !other.isolated()
+                                        && other.view().currentEpoch()
+                                                >= found.view().currentEpoch())
+                .filter(Candidate::isCurrent)
+                .orElse(found);
+    }
+
     /// A later search, when the seeds may have left the cluster. {@return the same as [#first]}
     ///
     /// Another cluster is accepted only if the last one is gone, and then only through a seed, or if it has most nodes of the last one. The
@@ -149,7 +177,10 @@ public final class SearchRules {
         witnesses.forEach(witness -> views.putIfAbsent(witness.address(), Optional.of(witness)));
         var candidate =
                 new Candidate(
-                        node, standing(node, witnesses), identity(node, witnesses).orElse(null));
+                        node,
+                        standing(node, witnesses),
+                        identity(node, witnesses).orElse(null),
+                        !peers.isEmpty() && witnesses.isEmpty());
         return new Verdict(
                 candidate,
                 witnesses.stream()

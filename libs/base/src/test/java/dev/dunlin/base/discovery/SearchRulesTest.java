@@ -114,6 +114,22 @@ class SearchRulesTest {
     }
 
     @Test
+    void givenASeedWhosePeersAreAllSilent_whenItsClusterLivesOnElsewhere_thenThatIsUsed() {
+        cluster(SHOP, 4, 5, 6);
+        KnownCluster known = seenThrough(4);
+        run(1, SHOP, 1, 2, 3);
+        Candidate seed = first(SHOP, known, 1).orElseThrow();
+
+        assertThat(rules().unlessOutdated(seed, all(1), () -> known).address()).isEqualTo(at(4));
+
+        running.keySet().retainAll(all(1, 4));
+        assertThat(rules().unlessOutdated(seed, all(1), () -> known)).isEqualTo(seed);
+
+        cluster(OTHER, 14, 15);
+        assertThat(rules().unlessOutdated(seed, all(1), () -> known)).isEqualTo(seed);
+    }
+
+    @Test
     void givenAMemberThatWasAway_whenItDoesNotKnowTheSeedYet_thenTheSeedStays() {
         cluster(SHOP, 1, 2, 3);
         run(1, SHOP, 1, 2);
