@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane;
 
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.discovery.Leads;
 import dev.dunlin.base.http.HttpPages;
@@ -155,7 +157,7 @@ public final class ControlPlane implements AutoCloseable {
                                 changes,
                                 runner,
                                 events,
-                                () -> reconciler.map(Reconciler::status).orElse("")),
+                                () -> reconciler.map(Reconciler::advice).orElse(Advice.of())),
                         new NodeService(
                                 changes,
                                 new NodeCalls(
@@ -182,7 +184,7 @@ public final class ControlPlane implements AutoCloseable {
                                     changes,
                                     runner,
                                     poller,
-                                    () -> reconciler.map(Reconciler::status).orElse(""),
+                                    () -> reconciler.map(Reconciler::advice).orElse(Advice.of()),
                                     client,
                                     this::consolePort)));
         }

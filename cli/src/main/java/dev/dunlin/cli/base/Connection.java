@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.base;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.base.advice.AdviceCodec;
 
 import dev.dunlin.base.advice.Advice;
@@ -168,7 +170,7 @@ public final class Connection implements AutoCloseable {
                     ExitCode.USAGE,
                     String.valueOf(e.getMessage()),
                     "",
-                    "clusterctl status --seed 127.0.0.1:7001");
+                    clusterctl("status --seed 127.0.0.1:7001"));
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.FAILED,
@@ -329,16 +331,18 @@ public final class Connection implements AutoCloseable {
                     "no control plane answers at " + name,
                     "nothing was changed by this command",
                     remedies.own().options().containsKey("--context")
-                            ? "start it, or run the same with --no-control-plane"
-                            : "clusterctl up, or --server HOST:PORT of a running one, or --seed HOST:PORT of a"
-                                    + " node");
+                            ? Advice.of("start it, or run the same with --no-control-plane")
+                            : Advice.of(
+                                    clusterctl("up"),
+                                    ", or --server HOST:PORT of a running one, or --seed HOST:PORT of a"
+                                            + " node"));
         }
         if (code == Status.Code.DEADLINE_EXCEEDED) {
             return new CliException(
                     ExitCode.TIMED_OUT,
                     "the control plane at " + name + " did not answer in time",
                     "not known",
-                    "clusterctl workflow list");
+                    clusterctl("workflow list"));
         }
         if (code == Status.Code.UNIMPLEMENTED) {
             return new CliException(
@@ -361,7 +365,7 @@ public final class Connection implements AutoCloseable {
                 ExitCode.FAILED,
                 "the control plane at " + name + " failed: " + code + " " + text,
                 "not known",
-                "clusterctl workflow list");
+                clusterctl("workflow list"));
     }
 
     private static @Nullable ErrorDetail detail(StatusRuntimeException e) {

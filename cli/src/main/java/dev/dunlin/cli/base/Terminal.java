@@ -85,11 +85,11 @@ public record Terminal(
 
     /// Prints a line that is only for people.
     public void note(String line) {
-        note(Advice.relayed(line));
+        note(Advice.of(line));
     }
 
     public void note(Advice line) {
-        err.println(remedies.inText(remedies.sentence(line)));
+        err.println(remedies.sentence(line));
         err.flush();
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.backup.load.Cutover;
 import dev.dunlin.backup.load.FileInput;
@@ -107,7 +109,7 @@ final class ImportCommand implements Callable<Integer> {
         if (source.scan && source.address == null) {
             throw CliException.usage(
                     "only a running server can be scanned",
-                    "clusterctl import --from HOST:PORT --scan");
+                    clusterctl("import --from HOST:PORT --scan"));
         }
         if (check) {
             return check();
@@ -115,23 +117,23 @@ final class ImportCommand implements Callable<Integer> {
         if (configuration != null) {
             throw CliException.usage(
                     "--config is only checked, not imported",
-                    "clusterctl import --check --config FILE");
+                    clusterctl("import --check --config FILE"));
         }
         if (Collections.frequency(
                         List.of(!files.isEmpty(), source.address != null, releaseTimes), true)
                 != 1) {
             throw CliException.usage(
                     "name either files, or --from HOST:PORT, or --release-times",
-                    "clusterctl import dump.rdb");
+                    clusterctl("import dump.rdb"));
         }
         if (source.follows() && source.address == null) {
             throw CliException.usage(
                     "only a running server can be followed",
-                    "clusterctl import --from HOST:PORT --follow");
+                    clusterctl("import --from HOST:PORT --follow"));
         }
         if (releaseTimes && target.dryRun) {
             throw CliException.usage(
-                    "--release-times has no dry run", "clusterctl import --release-times");
+                    "--release-times has no dry run", clusterctl("import --release-times"));
         }
         return new DataRun(session.terminal()).run(cluster.output, this::work);
     }
@@ -143,7 +145,7 @@ final class ImportCommand implements Callable<Integer> {
                 || (!hasData && configuration == null)) {
             throw CliException.usage(
                     "name either files or --from HOST:PORT, or at least --config FILE",
-                    "clusterctl import --check --from HOST:PORT");
+                    clusterctl("import --check --from HOST:PORT"));
         }
         List<CheckReport> reports = new ArrayList<>();
         int status =

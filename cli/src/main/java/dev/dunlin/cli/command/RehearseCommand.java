@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
 import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.backup.archive.PointInTime;
 import dev.dunlin.backup.archive.Rehearsal;
@@ -112,7 +114,7 @@ final class RehearseCommand implements Callable<Integer> {
                 : new BackupException(
                         BackupException.Kind.FAILED,
                         String.valueOf(failure.getMessage()),
-                        "read the output of clusterctl rehearse");
+                        "read the output of " + commandName("rehearse"));
     }
 
     private Rehearsal rehearse(ClusterTag owner, DataRun run) throws IOException {

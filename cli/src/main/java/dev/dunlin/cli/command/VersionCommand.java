@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.build.Build;
 import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.session.Session;
@@ -26,7 +28,8 @@ final class VersionCommand implements Callable<Integer> {
         session.terminal()
                 .out()
                 .println(
-                        "clusterctl "
+                        Advice.PROGRAM
+                                + " "
                                 + version()
                                 + " (Java "
                                 + Runtime.version()

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.context;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.file.AtomicFile;
 import dev.dunlin.base.file.PrivateDirectory;
 import dev.dunlin.base.file.SmallFile;
@@ -33,7 +37,7 @@ public final class ContextStore {
         if (!NAME.matcher(name).matches()) {
             throw CliException.usage(
                     "a context's name has 1 to 63 ASCII letters, digits, hyphens and underscores, beginning with a letter or digit",
-                    "clusterctl context list");
+                    clusterctl("context list"));
         }
         return directory.resolve(name);
     }
@@ -71,8 +75,9 @@ public final class ContextStore {
                             + (e instanceof InvalidPathException
                                     ? "a path is invalid"
                                     : e.getMessage()),
-                    "correct the file (docs/operate/contexts.md lists its settings), or clusterctl context delete "
-                            + name);
+                    Advice.of(
+                            "correct the file (docs/operate/contexts.md lists its settings), or ",
+                            clusterctl("context delete", name)));
         }
     }
 
@@ -101,7 +106,7 @@ public final class ContextStore {
                     ExitCode.NOT_FOUND,
                     "there is no context " + name + " in " + directory,
                     "nothing was changed",
-                    "clusterctl context list");
+                    clusterctl("context list"));
         }
         return file(name);
     }

@@ -115,8 +115,7 @@ public final class DataRun {
             terminal.out()
                     .print(
                             format == OutputFormat.TABLE
-                                    ? terminal.remedies()
-                                            .inText(terminal.remedies().sentence(result.table()))
+                                    ? terminal.remedies().sentence(result.table())
                                     : Document.render(
                                             format,
                                             terminal.remedies().inDocument(result.document())));

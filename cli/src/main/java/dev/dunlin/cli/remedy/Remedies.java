@@ -52,20 +52,12 @@ public record Remedies(
     private static final Set<String> VERBS_WITH_PARTNER =
             Set.of("follow", "status", "switchover", "rejoin");
 
-    /// Fields of documents that have advice. Others may have a user's data.
-    private static final Set<String> ADVICE_FIELDS =
-            Set.of("remedy", "next", "nextCommand", "note", "notes", "warnings", "advice");
-
     public Remedies withSeeds(Supplier<List<String>> known) {
         return new Remedies(own, partner, commands, known, repeat);
     }
 
     public Remedies withPartner(Route found) {
         return new Remedies(own, found, commands, seeds, repeat);
-    }
-
-    public String inText(String text) {
-        return sentence(Advice.relayed(text));
     }
 
     public String sentence(Advice advice) {
@@ -123,7 +115,7 @@ public record Remedies(
                     list.stream().map(item -> item == null ? null : inField(name, item)).toList();
             case AdvisedCommand command when name.endsWith("Arguments") -> words(command);
             case Advice advice -> sentence(advice);
-            case String text when ADVICE_FIELDS.contains(name) -> inText(text);
+
             default -> value;
         };
     }
@@ -177,7 +169,8 @@ public record Remedies(
         }
         words.addAll(
                 words.contains("--") ? words.indexOf("--") : words.size(),
-                withoutOptionsOf(words, added));
+                withoutOptionsOf(
+                        Arguments.of(new AdvisedCommand(words, advised.target()), command), added));
         words.addFirst(Advice.PROGRAM);
         return words;
     }
@@ -198,11 +191,11 @@ public record Remedies(
                 : List.of();
     }
 
-    private static List<String> withoutOptionsOf(List<String> words, List<String> added) {
+    private static List<String> withoutOptionsOf(Arguments given, List<String> added) {
         var missing = new ArrayList<String>();
         boolean present = false;
         for (String word : added) {
-            present = word.startsWith("--") ? words.contains(word) : present;
+            present = word.startsWith("--") ? given.has(word) : present;
             if (!present) {
                 missing.add(word);
             }

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import java.util.stream.Stream;
+
+import dev.dunlin.base.advice.AdviceCodec;
+
+import dev.dunlin.base.advice.AdvisedCommand;
+
+import dev.dunlin.base.advice.Advice;
+
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,10 +38,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class RemediesTest {
-    private static final String PAIR =
+    static final String PAIR =
             "standby status --seed w:1 --password-file w --from e:1 --from-password-file e";
 
-    private static Remedies after(String typed) {
+    static Remedies after(String typed) {
         var session =
                 new Session(
                         Cli.unattended(OutputStream.nullOutputStream()),
@@ -72,13 +80,13 @@ class RemediesTest {
                 """
                         .lines()
                         .toList()) {
-            String completed = remedies.inText(text.replace("^", ""));
+            String completed = remedies.sentence(Advice.relayed(text.replace("^", "")));
 
             assertThat(completed)
                     .isEqualTo(
                             text.replaceAll("\\^[,.]", "^ #")
                                     .replace("^", " --seed a:1,b:1 --password-file 'it'\\''s'"));
-            assertThat(remedies.inText(completed)).isEqualTo(completed);
+            assertThat(remedies.sentence(Advice.relayed(completed))).isEqualTo(completed);
         }
     }
 
@@ -110,7 +118,7 @@ class RemediesTest {
             })
     void givenACommandLine_whenItAdvisesAnother_thenThatReachesTheClusterItIsAbout(
             String typed, String advised, String expected) {
-        assertThat(after(typed).inText("clusterctl " + advised))
+        assertThat(after(typed).sentence(Advice.relayed("clusterctl " + advised)))
                 .isEqualTo("clusterctl " + expected);
     }
 
@@ -127,7 +135,8 @@ class RemediesTest {
                                 "--match",
                                 value));
 
-        assertThat(after("check --seed a:1").inText(line)).isEqualTo(line + " --seed a:1");
+        assertThat(after("check --seed a:1").sentence(Advice.relayed(line)))
+                .isEqualTo(line + " --seed a:1");
     }
 
     @ParameterizedTest
@@ -145,7 +154,103 @@ class RemediesTest {
                         List::of,
                         command -> command);
 
-        assertThat(remedies.inText("clusterctl " + advised)).isEqualTo("clusterctl " + expected);
+        assertThat(remedies.sentence(Advice.relayed("clusterctl " + advised)))
+                .isEqualTo("clusterctl " + expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {" there", " on the standby", " will help", " --seed b:1", " --help"})
+    void givenAnyWordsAroundACommand_whenTheSentenceIsMade_thenOnlyItsTargetChoosesTheCluster(
+            String words) {
+        AdvisedCommand check = clusterctl("check");
+
+        assertThat(
+                        Stream.of(check, check.forOtherCluster(), check.forUnknownCluster())
+                                .map(command ->
+                                        after(PAIR)
+                                                .sentence(Advice.of("wait for ", command, words))))
+                .containsExactly(
+                        "wait for clusterctl check --seed w:1 --password-file w" + words,
+                        "wait for clusterctl check --seed e:1 --password-file e" + words,
+                        "wait for clusterctl check --seed HOST:PORT" + words);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"my clusterctl down dir", "a \" b", "it's", "--seed", "a\nb", "$(x)"})
+    void givenAUsersText_whenItIsInAdvice_thenItStaysTextOrOneArgument(String value) {
+        Advice advice = Advice.of("no " + value + "; run ", clusterctl("recover --from", value));
+
+        assertThat(after("check --seed a:1").sentence(advice))
+                .isEqualTo(
+                        "no "
+                                + value
+                                + "; run clusterctl recover --from "
+                                + ShellWords.quoted(value)
+                                + " --seed a:1");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "restart host --exec it's --seed a:1 -o json | restart n:1 --allow-downtime | restart host --exec 'it'\\''s' --allow-downtime --seed a:1",
+                "restart n:1 --detach --settle=2 | restart --detach=false | restart n:1 --settle 2",
+                "scale --shards 1 --replicas 1 --reason=-x | scale --replicas 2 | scale --shards 1 --reason=-x --replicas 2",
+                "rebalance --weight a=1 --weight b=2 | rebalance --yes | rebalance --weight a=1 --weight b=2 --yes",
+                "replace-node n:1 --seed a:1 | replace-node n:1 HOST:PORT | replace-node n:1 HOST:PORT --seed a:1",
+                "drain --seed a:1 -- -host | drain --yes | drain --yes --seed a:1 -- -host",
+                "workflow retry wf-1 --seed a:1 | restart n:1 | restart n:1 --seed a:1"
+            })
+    void givenARefusal_whenItAdvisesTheSameCommand_thenTheTypedArgumentsStay(
+            String typed, String advised, String expected) {
+        assertThat(after(typed).sentence(clusterctl(advised).asTyped()))
+                .isEqualTo("clusterctl " + expected);
+    }
+
+    @Test
+    void givenTheRefusalOfAnEarlierRelease_whenItAdvisesARestart_thenOnlyTheTypedNodeRestarts() {
+        assertThat(
+                        after("restart n:1 --exec x --seed a:1")
+                                .sentence(
+                                        Advice.relayed("(or clusterctl restart --allow-downtime)")))
+                .isEqualTo("(or clusterctl restart n:1 --exec x --allow-downtime --seed a:1)");
+    }
+
+    @Test
+    void givenAFindingThatQuotesAUser_whenChecked_thenOnlyItsCommandIsCompleted(@TempDir Path temp)
+            throws IOException {
+        Advice evidence = Advice.of("the user my clusterctl down has no password");
+        Advice note = Advice.of("run ", clusterctl("status"), " on the other side");
+        var finding =
+                Finding.newBuilder()
+                        .setId("NO_PASSWORD")
+                        .setEvidence(evidence.text())
+                        .setNote(note.text())
+                        .addAllAdvice(AdviceCodec.encodeAll(List.of(evidence, note)));
+
+        try (var controlPlane = reporting(finding)) {
+            assertThat(
+                            new Cli(temp)
+                                    .run("check", "--server", controlPlane.address(), "-o", "json")
+                                    .out())
+                    .contains(
+                            evidence.text(),
+                            "run clusterctl status --server "
+                                    + controlPlane.address()
+                                    + " on the other side");
+        }
+    }
+
+    private static OneService reporting(Finding.Builder finding) throws IOException {
+        return new OneService(
+                new CheckServiceGrpc.CheckServiceImplBase() {
+                    @Override
+                    public void run(
+                            RunCheckRequest request, StreamObserver<RunCheckResponse> reply) {
+                        reply.onNext(RunCheckResponse.newBuilder().addFindings(finding).build());
+                        reply.onCompleted();
+                    }
+                });
     }
 
     /// A follower reports to both clusters, so its advice may be about either.
@@ -158,18 +263,7 @@ class RemediesTest {
                         .setObject("standby follower a (failing)")
                         .setEvidence("Next: clusterctl standby end")
                         .setNote("clusterctl standby promote --seed OTHER");
-        try (var controlPlane =
-                new OneService(
-                        new CheckServiceGrpc.CheckServiceImplBase() {
-                            @Override
-                            public void run(
-                                    RunCheckRequest request,
-                                    StreamObserver<RunCheckResponse> reply) {
-                                reply.onNext(
-                                        RunCheckResponse.newBuilder().addFindings(finding).build());
-                                reply.onCompleted();
-                            }
-                        })) {
+        try (var controlPlane = reporting(finding)) {
             assertThat(new Cli(temp).run("check", "--server", controlPlane.address()).out())
                     .contains(
                             "standby end --seed FOLLOWER_SEED",

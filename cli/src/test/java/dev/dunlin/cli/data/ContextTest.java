@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.data;
 
+import dev.dunlin.base.advice.Advice;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.cli.Cli;
@@ -185,7 +187,8 @@ class ContextTest {
                         Optional.ofNullable(root.getSubcommands().get(name))
                                 .map(CommandLine::getCommandSpec));
         for (String line : CONNECTING) {
-            String advised = session.terminal().remedies().inText("clusterctl " + line);
+            String advised =
+                    session.terminal().remedies().sentence(Advice.relayed("clusterctl " + line));
 
             assertThat(advised).contains(options);
             assertThat(root.parseArgs(advised.replace("clusterctl ", "").split(" ", -1)).errors())

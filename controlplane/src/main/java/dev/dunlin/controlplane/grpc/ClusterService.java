@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
+import dev.dunlin.base.advice.Advice;
+
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.base.cluster.HostPort;
@@ -34,12 +36,12 @@ public final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplB
     private final Changes changes;
     private final WorkflowRunner runner;
     private final EventRecorder events;
-    private final Supplier<String> upkeep;
+    private final Supplier<Advice> upkeep;
 
     /// `upkeep` returns what is being done to keep the cluster in its wanted state; empty text
     /// without a reconciler.
     public ClusterService(
-            Changes changes, WorkflowRunner runner, EventRecorder events, Supplier<String> upkeep) {
+            Changes changes, WorkflowRunner runner, EventRecorder events, Supplier<Advice> upkeep) {
         this.changes = changes;
         this.runner = runner;
         this.events = events;

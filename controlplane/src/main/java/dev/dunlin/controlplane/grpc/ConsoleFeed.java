@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.load.LatencyReader;
@@ -35,7 +37,7 @@ final class ConsoleFeed {
     private final Changes changes;
     private final WorkflowRunner runner;
     private final ClusterPoller poller;
-    private final Supplier<String> upkeep;
+    private final Supplier<Advice> upkeep;
     private final Round round;
     private final LatencyReader latency;
     private final TrafficMeter meter = new TrafficMeter();
@@ -50,7 +52,7 @@ final class ConsoleFeed {
             Changes changes,
             WorkflowRunner runner,
             ClusterPoller poller,
-            Supplier<String> upkeep,
+            Supplier<Advice> upkeep,
             NodeClient client,
             Round round) {
         this.changes = changes;

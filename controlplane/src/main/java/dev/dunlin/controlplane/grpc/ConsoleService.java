@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.controlplane.access.Caller;
 import dev.dunlin.controlplane.access.Role;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
@@ -49,7 +51,7 @@ public final class ConsoleService extends ConsoleServiceGrpc.ConsoleServiceImplB
             Changes changes,
             WorkflowRunner runner,
             ClusterPoller poller,
-            Supplier<String> upkeep,
+            Supplier<Advice> upkeep,
             NodeClient client,
             IntSupplier port) {
         this.changes = changes;

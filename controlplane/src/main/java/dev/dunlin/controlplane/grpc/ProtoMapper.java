@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.advice.AdviceCodec;
 
 import dev.dunlin.base.cluster.ClusterNode;
@@ -59,7 +61,7 @@ final class ProtoMapper {
             ClusterSnapshot snapshot,
             List<dev.dunlin.controlplane.health.Finding> findings,
             List<dev.dunlin.controlplane.workflow.journal.Workflow.Status> running,
-            String upkeep,
+            Advice upkeep,
             Set<NodeId> drained) {
         var topology = snapshot.topology();
         boolean healthy =
@@ -90,7 +92,8 @@ final class ProtoMapper {
                                                         .count()))
                         .setOpenSlots(openSlots(snapshot))
                         .setCurrentEpoch(epoch)
-                        .setUpkeep(upkeep)
+                        .setUpkeep(upkeep.text())
+                        .addAllAdvice(AdviceCodec.encodeAll(List.of(upkeep)))
                         .addAllNodes(nodes(snapshot, drained));
         snapshot.identity().map(ProtoMapper::identity).ifPresent(status::setCluster);
         DurabilityMapper.of(snapshot).ifPresent(status::setDurability);

@@ -108,7 +108,7 @@ final class ClientChecks {
                 "maxmemory does not fit the memory limit, which leaves " + mib + " MiB for data",
                 mib == 0
                         ? Remedy.NONE.noting("raise the memory limit, or lower the Java heap")
-                        : Remedy.clusterctl("config set maxmemory=" + mib + "mb")
+                        : Remedy.clusterctl("config set", "maxmemory=" + mib + "mb")
                                 .noting(
                                         "if the data is smaller; otherwise raise the memory limit"));
     }

@@ -84,11 +84,10 @@ final class OutageRemedies {
 
     /// Without an address, `add-node` starts a node of the local cluster.
     static Remedy addReplica(ClusterSnapshot snapshot, ClusterNode primary) {
-        String words = "add-node --replica --primary";
+        Remedy add = Remedy.clusterctl("add-node --replica --primary", primary.name());
         return isLocal(snapshot, primary)
-                ? Remedy.clusterctl(words, primary.name())
-                : Remedy.clusterctl(words, primary.name(), "HOST:PORT")
-                        .noting("HOST:PORT is an empty node");
+                ? add
+                : add.with("HOST:PORT").noting("HOST:PORT is an empty node");
     }
 
     /// {@return whether `clusterctl up` has started the cluster of a node} Redis and earlier releases do not say, so there the address decides.

@@ -46,7 +46,7 @@ public record Remedy(List<String> arguments, Advice advice) {
     }
 
     public Remedy noting(String text) {
-        return new Remedy(arguments, Advice.relayed(text));
+        return new Remedy(arguments, text);
     }
 
     public Remedy noting(Advice text) {

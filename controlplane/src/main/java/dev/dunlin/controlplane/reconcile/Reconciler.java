@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.reconcile;
 
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.config.ConfigItem;
@@ -64,7 +66,7 @@ public final class Reconciler implements AutoCloseable {
     private final Pacer pacer;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread;
-    private volatile String status = "reading the cluster's state for the first time";
+    private volatile Advice status = Advice.of("reading the cluster's state for the first time");
     private int failures;
 
     /// When a running workflow was last compared with the state of the cluster, or was started.
@@ -103,8 +105,13 @@ public final class Reconciler implements AutoCloseable {
     }
 
     /// {@return what it does at the moment, or why it waits}
-    public String status() {
+    public Advice advice() {
         return status;
+    }
+
+    /// {@return the same as plain text}
+    public String status() {
+        return status.text();
     }
 
     private void run() {
@@ -243,7 +250,7 @@ public final class Reconciler implements AutoCloseable {
             report(false, "Cancelled", "no longer wanted: " + running.plan().kind());
             runner.cancel(running.id());
         } else if (!reason.startsWith(REASON)) {
-            status = "waiting for workflow " + running.id() + ", which a user started";
+            status = Advice.of("waiting for workflow " + running.id() + ", which a user started");
         } else if (running.plan().kind() == Plan.Kind.CREATE_CLUSTER
                 && running.state() == Workflow.State.RUNNING
                 && !running.plan().stepsOf(Step.SetDurability.class).isEmpty()) {
@@ -326,7 +333,7 @@ public final class Reconciler implements AutoCloseable {
     private void carryOut(Decision decision) throws Refused, IOException, NodeException {
         switch (decision) {
             case Decision.Converged _ -> report(false, "AsWanted", decision.text());
-            case Decision.Wait _ -> report(false, "Waiting", decision.text());
+            case Decision.Wait wait -> report(false, "Waiting", wait.advice());
             case Decision.Reset reset -> reset(reset);
             case Decision.Restart restart -> {
                 platform.restart(restart.place());
@@ -404,10 +411,15 @@ public final class Reconciler implements AutoCloseable {
 
     /// Reports `text` to the log and to the platform, but not again while it stays the same.
     private void report(boolean warning, String reason, String text) {
-        if (text.equals(status)) {
+        report(warning, reason, Advice.of(text));
+    }
+
+    private void report(boolean warning, String reason, Advice advice) {
+        if (advice.equals(status)) {
             return;
         }
-        status = text;
+        status = advice;
+        String text = advice.text();
         if (warning) {
             LOG.warn("reconcile reason={} text={}", reason, text);
         } else {

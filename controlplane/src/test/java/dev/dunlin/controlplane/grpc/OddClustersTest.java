@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
+import dev.dunlin.base.advice.Advice;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.cluster.HostPort;
@@ -107,7 +109,7 @@ class OddClustersTest {
                         snapshot,
                         HealthChecks.run(snapshot, false),
                         List.of(),
-                        "",
+                        Advice.of(),
                         harness.changes.drained(snapshot));
         Round round = harness.known.round();
         List<HostPort> nodes = snapshot.answering(_ -> true);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.session;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.base.advice.Advice;
 
 import dev.dunlin.base.discovery.Leads;
@@ -115,7 +117,9 @@ public final class Session {
         if (options.password.isGiven()) {
             throw CliException.usage(
                     "a password is for --seed; a control plane has its own",
-                    "clusterctl up --password-file FILE (gives it to the local control plane)");
+                    Advice.of(
+                            clusterctl("up --password-file FILE"),
+                            " (gives it to the local control plane)"));
         }
         if (options.nodeTls.isGiven()) {
             throw CliException.usage(
@@ -218,12 +222,12 @@ public final class Session {
         }
         throw CliException.usage(
                 option + " wants HOST:PORT with a port from 1 to 65535, not \"" + text + "\"",
-                "clusterctl status "
-                        + option
-                        + " 127.0.0.1:"
-                        + (text.matches("[1-9][0-9]{3,4}")
-                                ? text
-                                : option.equals("--seed") ? "7001" : "7000"));
+                clusterctl(
+                        option.equals("--seed") ? "status --seed" : "status --server",
+                        "127.0.0.1:"
+                                + (text.matches("[1-9][0-9]{3,4}")
+                                        ? text
+                                        : option.equals("--seed") ? "7001" : "7000")));
     }
 
     public Path directory(LocalOptions options) {

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.transfer;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.discovery.Leads;
@@ -110,7 +114,9 @@ public final class DataOptions extends LocalOptions {
                         .orElseThrow(() ->
                                 CliException.usage(
                                         "this command needs the address of a node",
-                                        "add --context NAME or --seed HOST:PORT, or start a local cluster with clusterctl up"));
+                                        Advice.of(
+                                                "add --context NAME or --seed HOST:PORT, or start a local cluster with ",
+                                                clusterctl("up"))));
         session.requireOurs(this, state);
         return new Access(
                 addresses(state),

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.transfer;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.discovery.Leads;
 import dev.dunlin.base.secrets.NodeLogin;
@@ -78,7 +82,7 @@ public final class PartnerOptions {
         if (directory == null || address != null) {
             throw CliException.usage(
                     "name the other cluster, with either --from or --from-dir, or with --from-context",
-                    "clusterctl " + command.name() + " --help");
+                    commandName(command.name()) + " --help");
         }
         var local =
                 new ClusterDirectory(
@@ -90,7 +94,7 @@ public final class PartnerOptions {
                                         ExitCode.NOT_FOUND,
                                         "there is no cluster in " + directory,
                                         "nothing was changed",
-                                        "clusterctl up --dir " + directory));
+                                        clusterctl("up --dir", String.valueOf(directory))));
         return cluster.servers(
                         DataOptions.addresses(state),
                         new ClusterSecrets(local).nodeLogin(),

@@ -76,9 +76,9 @@ public record ConfigurationPreconditions(
                     withoutQuorum(previews.keySet()),
                     Advice.of(
                             "start them again, or ",
-                            clusterctl("remove-node"),
+                            clusterctl("remove-node NODE"),
                             "; until then, ",
-                            clusterctl("call"),
+                            clusterctl("call COMMAND"),
                             " changes the nodes that answer"));
         }
         if (ShardDurability.anyHasRecord(snapshot) && !keepsAof(before, next, previews)) {
@@ -142,7 +142,7 @@ public record ConfigurationPreconditions(
                         Refused.Code.PRECONDITION,
                         node.name()
                                 + " is a redis-server or an older Dunlin, which cannot store the configuration",
-                        Advice.of("upgrade that node, or use ", clusterctl("call")));
+                        Advice.of("upgrade that node, or use ", clusterctl("call COMMAND")));
             }
         }
     }

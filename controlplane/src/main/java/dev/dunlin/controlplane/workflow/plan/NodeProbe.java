@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeFlags;
@@ -46,7 +50,7 @@ public record NodeProbe(
                                     new Refused(
                                             Refused.Code.PRECONDITION,
                                             address + " does not list itself",
-                                            "clusterctl check"));
+                                            clusterctl("check")));
             long keys = client.countKeys(address, SlotSet.ALL);
             return new NodeProbe(
                     address,
@@ -122,7 +126,8 @@ public record NodeProbe(
                         cause
                                 + ". That sets its "
                                 + keys
-                                + " keys aside, for clusterctl set-aside merge",
+                                + " keys aside, for "
+                                + commandName("set-aside merge"),
                         cli + " cluster reset hard")
                 : new Refused(
                         Refused.Code.PRECONDITION,
@@ -147,7 +152,7 @@ public record NodeProbe(
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     address + " is in the cluster already",
-                    "clusterctl status");
+                    clusterctl("status"));
         }
         requireEmpty();
     }

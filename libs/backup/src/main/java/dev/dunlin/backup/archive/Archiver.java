@@ -119,7 +119,7 @@ public final class Archiver {
                             + " is the archive of another cluster, or this cluster has lost all its data",
                     Advice.of(
                             "name a new directory or prefix; ",
-                            clusterctl("restore"),
+                            clusterctl("restore PLACE"),
                             " still reads the old one"));
         }
     }

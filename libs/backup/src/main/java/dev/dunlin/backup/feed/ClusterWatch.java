@@ -120,7 +120,7 @@ public final class ClusterWatch implements Closeable {
                 throw new BackupException(
                         BackupException.Kind.UNSETTLED,
                         String.valueOf(report.notWhole().getMessage()),
-                        report.notWhole().next());
+                        report.notWhole().advice());
             }
             Parallel.pause(WAIT_PERIOD);
         }

@@ -112,7 +112,7 @@ public final class FileInput implements Input {
                         folder + " does not have exactly one manifest of an append-only file",
                         Advice.of(
                                 "name the dump.rdb, appendonlydir or manifest itself; for a backup, use ",
-                                clusterctl("restore")));
+                                clusterctl("restore PLACE")));
             }
             return found.getFirst();
         }

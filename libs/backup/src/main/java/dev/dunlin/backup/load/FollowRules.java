@@ -140,7 +140,7 @@ final class FollowRules {
             throw new BackupException(
                     last.kind(),
                     "the scan was repeated " + REPEATS_MAX + " times in vain: " + last.getMessage(),
-                    last.next());
+                    last.advice());
         }
         Duration pause = REPEAT_PAUSE.multipliedBy(1L << (repeats - 1));
         return pause.compareTo(REPEAT_PAUSE_MAX) < 0 ? pause : REPEAT_PAUSE_MAX;

@@ -151,7 +151,7 @@ final class ShardCopy implements Closeable {
                             ? BackupException.Kind.FAILED
                             : BackupException.Kind.PRECONDITION,
                     String.valueOf(e.getMessage()),
-                    e.next());
+                    e.advice());
         }
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.server;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.base.cluster.ClusterIdentity;
@@ -230,7 +232,9 @@ public final class Discovery {
                         + new ClusterIdentity(expectedId, "").label()
                         + ", but "
                         + what,
-                "check the address; if the cluster was built again, repeat clusterctl context set with --replace");
+                "check the address; if the cluster was built again, repeat "
+                        + commandName("context set")
+                        + " with --replace");
     }
 
     private static List<HostPort> joined(List<HostPort> first, List<HostPort> second) {

@@ -220,7 +220,9 @@ public final class Link implements Closeable {
             case "READONLY" ->
                     new BackupException(
                             BackupException.Kind.PRECONDITION,
-                            text,
+                            Advice.of(
+                                    address + " refuses " + what + ": ",
+                                    Advice.relayed(refusal.text())),
                             refusal.text().contains("no role")
                                     ? Advice.of(
                                             clusterctl("standby activate"),

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.server;
 
+import dev.dunlin.base.advice.AdvisedCommand;
+
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
@@ -100,16 +106,18 @@ public final class Servers implements Closeable {
         return this;
     }
 
-    /// {@return the result} If it fails with the advice to run `check`, that leads to these servers (ADR 70).
+    /// {@return the result} If it fails, the advised commands lead to these servers (ADR 115).
     <T> T advisingOfThese(Attempt<T> attempt) throws IOException {
         try {
             return attempt.run();
         } catch (BackupException e) {
-            String next = e.next().replaceAll("clusterctl check(?! --seed)", "$0 --seed OTHER");
-            if (!second || next.equals(e.next())) {
+            if (!second || e.advice().commands().isEmpty()) {
                 throw e;
             }
-            throw new BackupException(e.kind(), String.valueOf(e.getMessage()), next);
+            throw new BackupException(
+                    e.kind(),
+                    String.valueOf(e.getMessage()),
+                    e.advice().mapCommands(AdvisedCommand::forOtherCluster));
         }
     }
 
@@ -308,7 +316,7 @@ public final class Servers implements Closeable {
             throw new BackupException(
                     BackupException.Kind.UNSETTLED,
                     "no primary with slots answers, and a replica without its primary gives no snapshot",
-                    "clusterctl check");
+                    clusterctl("check"));
         }
         if (!covered.equals(SlotSet.ALL) && !surviving) {
             throw unsettled(covered.complement().count() + " slots have no owner");
@@ -450,7 +458,10 @@ public final class Servers implements Closeable {
         return new BackupException(
                 BackupException.Kind.UNSETTLED,
                 what,
-                "try again when clusterctl check finds nothing and no slot migration is running");
+                Advice.of(
+                        "try again when ",
+                        clusterctl("check"),
+                        " finds nothing and no slot migration is running"));
     }
 
     /// {@return the result of the first attempt that finds the cluster stable}

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.setaside;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.server.Link;
@@ -56,7 +60,10 @@ public final class CopySearch {
                         "the cluster does not know "
                                 + node
                                 + ", so it does not get the login of the context",
-                        "check the address with clusterctl set-aside list; for any other node, give --seed and a login instead of the context");
+                        Advice.of(
+                                "check the address with ",
+                                clusterctl("set-aside list"),
+                                "; for any other node, give --seed and a login instead of the context"));
             }
         }
     }

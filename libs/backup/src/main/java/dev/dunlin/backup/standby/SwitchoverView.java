@@ -161,7 +161,7 @@ record SwitchoverView(ClusterReport standby, ClusterReport old) {
                     "a replica of "
                             + shard.address()
                             + " is not in sync, and could be elected with the old role",
-                    Advice.of("start it, or remove it with ", clusterctl("remove-node")));
+                    Advice.of("start it, or remove it with ", clusterctl("remove-node NODE")));
         }
     }
 

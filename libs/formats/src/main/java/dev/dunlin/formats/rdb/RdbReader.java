@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.formats.rdb;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
@@ -47,7 +49,9 @@ public final class RdbReader implements AutoCloseable {
 
     static final String MAGIC_VALKEY = "VALKEY0" + VERSION_VALKEY;
     private static final String FOR_NEWER_VERSION =
-            "use a newer Dunlin, or try rdb-version-check relaxed, which loads it if all its records are known; it is a directive, and an option of clusterctl import and check-rdb";
+            "use a newer Dunlin, or try rdb-version-check relaxed, which loads it if all its records are known; it is a directive, and an option of "
+                    + commandName("import")
+                    + " and check-rdb";
 
     /// Size of the name and version that a file begins with.
     public static final int MAGIC_BYTES = 9;

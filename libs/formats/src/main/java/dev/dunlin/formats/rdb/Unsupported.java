@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.formats.rdb;
 
+import static dev.dunlin.base.advice.Advice.commandName;
+
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +27,7 @@ public record Unsupported(String what, String nextStep) {
                 "has the module type "
                         + typeName
                         + (typeName.equals("bloomfltr") ? " (a Bloom filter of Valkey)" : ""),
-                "delete the key on the source, or use clusterctl import --skip-modules");
+                "delete the key on the source, or use " + commandName("import --skip-modules"));
     }
 
     /// {@return what cannot be stored}
