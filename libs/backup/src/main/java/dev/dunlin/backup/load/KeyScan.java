@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.backup.follow.Counters;
@@ -83,10 +87,12 @@ final class KeyScan {
             file.functions(functions);
         } else if (ScanRules.hasFunctions(server.info())) {
             progress.note(
-                    "warning: "
-                            + link.address()
-                            + " refuses FUNCTION DUMP, so its functions are left out;"
-                            + " load them with clusterctl function set FILE");
+                    Advice.of(
+                            "warning: "
+                                    + link.address()
+                                    + " refuses FUNCTION DUMP, so its functions are left out;"
+                                    + " load them with ",
+                            clusterctl("function set FILE")));
         }
         Progress.Phase phase = progress.phase();
         for (int database : server.databases()) {
