@@ -20,7 +20,6 @@ import dev.dunlin.base.secrets.NodeLogin;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,9 +38,6 @@ import org.jspecify.annotations.Nullable;
 public final class Servers implements Closeable {
     private static final Duration RETRY_PAUSE = Duration.ofMillis(250);
     private static final int HANDSHAKES_MAX = 3;
-
-    /// In a line of CLUSTER NODES.
-    private static final int PONG_COLUMN = 5;
 
     /// Something that needs a stable cluster.
     @FunctionalInterface
@@ -358,26 +354,6 @@ public final class Servers implements Closeable {
             return List.of();
         }
         return members(seed, ask(seed, Servers::nodes));
-    }
-
-    /// {@return the latest time at which the seed heard from a member that is down now} It is `Instant.MIN` if none is down, and
-    /// `Instant.MAX` if the seed has not heard from one since its own start.
-    public Instant lastOutageStart() throws IOException {
-        HostPort seed = seed();
-        if (ask(seed, Link::info).number("cluster_enabled") == 0) {
-            return Instant.MIN;
-        }
-        Instant latest = Instant.MIN;
-        for (String line :
-                ask(seed, link -> link.call("CLUSTER", "NODES")).toString().lines().toList()) {
-            ClusterNode node = ClusterNodesParser.parse(line).getFirst();
-            if (!isReachable(node) && !node.flags().isHandshake()) {
-                long pongMs = Long.parseLong(line.split(" ", -1)[PONG_COLUMN]);
-                Instant heard = pongMs == 0 ? Instant.MAX : Instant.ofEpochMilli(pongMs);
-                latest = heard.isAfter(latest) ? heard : latest;
-            }
-        }
-        return latest;
     }
 
     /// {@return the addresses of the nodes that a seed lists and can reach}
