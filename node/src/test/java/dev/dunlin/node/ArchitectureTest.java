@@ -123,6 +123,11 @@ class ArchitectureTest {
                     .because("connections, files and the cluster all depend on it");
 
     @ArchTest
+    static final ArchRule THE_QUEUE_FOR_MEMORY_KNOWS_NOBODY =
+            knowsOnly(ROOT + ".pressure", ROOT + ".pressure")
+                    .because("the simulation runs it without a node");
+
+    @ArchTest
     static final ArchRule ENCODINGS_KNOW_NO_TYPE =
             knowsOnly(ENCODING, ENCODING, OFFHEAP)
                     .because("several types and the file formats share them");
@@ -324,7 +329,13 @@ class ArchitectureTest {
     private static final Set<String> RULES =
             Set.of(
                     "client.OutputWatch",
-                    "client.RequestRoom",
+                    "pressure.Demand",
+                    "pressure.MemoryQueue",
+                    "pressure.Overtakers",
+                    "pressure.Place",
+                    "pressure.ReplySizes",
+                    "pressure.RequestRoom",
+                    "pressure.UnfinishedInput",
                     "cluster.RoutingTable",
                     "cluster.SlotRouter",
                     "durability.ReplyBarrier",

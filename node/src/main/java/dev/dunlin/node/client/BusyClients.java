@@ -6,6 +6,7 @@ import dev.dunlin.node.command.CommandRunner;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.loop.BufferMemory;
 import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.pressure.RequestRoom;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RequestParser;
 import dev.dunlin.node.resp.Requests;
@@ -77,6 +78,10 @@ public final class BusyClients {
             if (entry.getKey().isIdle()) {
                 answer(entry.getKey(), entry.getValue());
             }
+            // Nothing can wait its turn for memory here, so the rest of a long request stays in
+            // the socket.
+            ByteBuf kept = received.get(entry.getKey());
+            entry.getKey().reading(kept == null || kept.readableBytes() <= memory.unaskedBytes());
         }
         memory.enforce();
     }
@@ -121,20 +126,12 @@ public final class BusyClients {
         if (before.readerIndex() > 0 && before.writableBytes() < more) {
             before.discardReadBytes();
         }
-        ByteBuf both = before;
-        if (before.writableBytes() < more) {
-            both =
-                    memory.grow(
-                            connection.client(),
-                            before,
-                            RequestRoom.bytes(
-                                    before.readableBytes() + more,
-                                    connection.parser().bytesNeeded()));
-        }
-        if (both == null) {
-            bytes.release();
-            return;
-        }
+        ByteBuf both =
+                before.writableBytes() < more
+                        ? memory.grow(
+                                before,
+                                RequestRoom.forReceived((long) before.readableBytes() + more))
+                        : before;
         received.put(connection, both);
         both.writeBytes(bytes);
         bytes.release();

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.client;
 
+import static dev.dunlin.node.pressure.RequestRoom.INCOMPLETE_BYTES_MIN;
+
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.link.ClientLink;
@@ -10,6 +12,9 @@ import dev.dunlin.node.durability.ReplyBarrier;
 import dev.dunlin.node.durability.ReplyBarrier.Decision;
 import dev.dunlin.node.loop.BufferMemory;
 import dev.dunlin.node.loop.DirectReceive;
+import dev.dunlin.node.pressure.DisconnectRules;
+import dev.dunlin.node.pressure.Holder;
+import dev.dunlin.node.pressure.RequestRoom;
 import dev.dunlin.node.replication.PrimaryFeed;
 import dev.dunlin.node.replication.ReplicaSession;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -37,18 +42,9 @@ import org.slf4j.LoggerFactory;
 final class ClientConnection extends ChannelInboundHandlerAdapter
         implements ClientLink, DirectReceive.Receiver {
     /// The wait of a client whose blocked command has ended, but whose reply is not queued yet.
-    private static final ClientWait ANSWERED = () -> {};
-
-    /// A read of more bytes than this is run at once: it is a pipeline, and large enough for a batch of its own.
-    private static final int GATHERED_BYTES_MAX = 2048;
+    private static final ClientWait ANSWERED = ClientWait.of(ClientWait.Kind.ANSWERED, () -> {});
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
-
-    /// How many bytes a client may send while its commands may not run, unless they wait for memory. After that, nothing more is read.
-    private static final int BLOCKED_BYTES_MAX = 64 * 1024;
-
-    /// Room for the end of a short request that has arrived in part.
-    private static final int INCOMPLETE_BYTES_MIN = 1024;
 
     /// `rest` is replaced when it is so many times larger than what remains in it.
     private static final int OVERSIZE = 4;
@@ -62,6 +58,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     private final Channel channel;
     private final UnauthenticatedBuffers unauthenticated;
     private final Client client;
+    private final ConnectionRoom room;
     private final RequestParser parser = new RequestParser();
 
     /// The addresses of the bytes received in this turn, which [TurnReads] holds and will run together with those of other clients.
@@ -72,6 +69,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
     /// Whether the connection is among those that [TurnReads] will run.
     private boolean gathered;
+
+    /// Whether its commands wait until [TurnReads] runs them.
+    private boolean deferred;
+
+    private boolean inputEnded;
 
     /// Unprocessed input: the beginning of an incomplete request, or requests that may not run yet.
     private @Nullable ByteBuf rest;
@@ -103,8 +105,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     /// When the client last sent something, or was sent a reply.
     private long activeAtMs;
 
-    /// When the client last sent something, or the node went on reading.
-    private long receivedAtMs;
+    /// When the client had last sent another [ReplyWriter#SHORT_BYTES_MAX], or the node went on reading.
+    private long sentMuchAtMs;
+
+    private long appendedBytes;
 
     private boolean processing;
     private boolean closed;
@@ -121,7 +125,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         this.channel = socket.channel();
         this.unauthenticated = unauthenticated;
         this.activeAtMs = steadyMs;
-        this.replies = new OutgoingReplies(socket, processor.memory().replies());
+        this.room = new ConnectionRoom(this, processor.pressure(), processor.memory());
+        this.replies =
+                new OutgoingReplies(
+                        socket,
+                        processor.memory().slices(),
+                        processor.pressure().queue()::mayHaveRoom);
         this.client =
                 new Client(
                         registry.nextId(),
@@ -137,6 +146,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
     Client client() {
         return client;
+    }
+
+    @Override
+    public ConnectionRoom room() {
+        return room;
     }
 
     @Override
@@ -178,7 +192,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     @Override
     public void onReadComplete() {
         activeAtMs = processor.steadyMs();
-        receivedAtMs = activeAtMs;
         countUnauthenticated(isUnauthenticated() && !closed ? client.memoryBytes() : 0);
     }
 
@@ -205,11 +218,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
                 outputBufferBytes() > 0 ? takesNothingMs() : Long.MAX_VALUE);
     }
 
-    /// {@return for how long the client has neither sent anything nor read the replies that it was sent}
+    /// See [Holder#stuckMs]. A client that reads nothing makes progress only while it sends much, as at the start of a pipeline.
     long stuckMs() {
-        return Math.min(
-                processor.steadyMs() - receivedAtMs,
-                outputBufferBytes() > 0 ? takesNothingMs() : Long.MAX_VALUE);
+        if (outputBufferBytes() > 0) {
+            return Math.min(processor.steadyMs() - sentMuchAtMs, takesNothingMs());
+        }
+        return takesCommands() && isReading() ? processor.steadyMs() - activeAtMs : 0;
     }
 
     /// Passes a buffer to [#receive], and releases it.
@@ -224,14 +238,25 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     /// Runs the requests in received bytes as soon as possible. The memory is needed only during the call.
     private void receive(long address, int bytes) {
         heardOfReplica();
-        processArrived();
+        if (rest == null && !hasArrived && takesCommands() && gather(address, bytes)) {
+            return;
+        }
+        runEarlier();
         ByteBuf waiting = rest;
-        if (waiting != null) {
-            append(waiting, address, bytes);
-            processRest();
-            limitReading();
-        } else if (bytes > GATHERED_BYTES_MAX || !takesCommands() || !gather(address, bytes)) {
+        if (waiting == null) {
             runOrKeep(address, address + bytes);
+            return;
+        }
+        append(waiting, address, bytes);
+        processRest();
+        limitReading();
+    }
+
+    /// Runs what all clients have sent earlier in this turn, unless a script is serving the sockets.
+    private void runEarlier() {
+        if (!processor.busy().isActive()) {
+            processor.reads().runEarlier();
+            processArrived();
         }
     }
 
@@ -244,32 +269,66 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         arrivedFrom = copy;
         arrivedTo = copy + bytes;
         hasArrived = true;
+        joinTurn();
+        return true;
+    }
+
+    private void joinTurn() {
         if (!gathered) {
             gathered = true;
             processor.reads().add(this);
         }
-        return true;
+    }
+
+    /// Keeps the client's commands from running until [TurnReads] calls [#runDeferred], in their order.
+    void defer() {
+        deferred = true;
+        joinTurn();
+    }
+
+    /// {@return whether the next command may run, and would overtake no script}
+    private boolean runsNow() {
+        if (takesCommands() && processor.reads().isDeferring()) {
+            defer();
+        }
+        return takesCommands();
+    }
+
+    void runDeferred() {
+        gathered = false;
+        deferred = false;
+        resume();
     }
 
     private void runOrKeep(long from, long to) {
-        long at = from < to && takesCommands() ? process(from, to) : from;
+        long at = from < to && runsNow() ? process(from, to) : from;
         if (at < to) {
             keep(at, (int) (to - at));
         }
     }
 
-    /// Called when the client has closed its sending side. Replies that are due at the end of the
-    /// turn are still sent, but a blocked command or a replica's stream is abandoned.
+    /// Called when the client has closed its sending side.
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event != ChannelInputShutdownEvent.INSTANCE) {
+        if (event == ChannelInputShutdownEvent.INSTANCE) {
+            runEarlier();
+            inputEnded = true;
+            closeIfInputEnded();
+        }
+    }
+
+    /// Requests that only wait for their turn still run, and replies that are due are still sent. A blocked or held command is
+    /// abandoned, because its client has probably given up, and so is a replica's stream.
+    private void closeIfInputEnded() {
+        if (!inputEnded || closed || deferred || client.waitsFor(ClientWait.Kind.ANSWERED)) {
             return;
         }
-        processArrived();
-        if (awaitsSending && !client.replica() && client.blocked() == null) {
-            client.closeAfterReplies();
-        } else {
+        if (client.replica() || client.blocked() != null || outputBufferBytes() == 0) {
             close();
+        } else if (!awaitsSending) {
+            closeWhenSent();
+        } else if (!withheld) {
+            client.closeAfterReplies();
         }
     }
 
@@ -280,7 +339,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         countUnauthenticated(0);
         replies.drop();
         dropRest();
-        processor.pressure().forget(this);
+        room.place().leave();
         registry.remove(client);
     }
 
@@ -380,20 +439,24 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         if (waiting == null
                 || processing
                 || hasArrived
-                || mustPause()
-                || client.closeAfterReply()
-                || waiting.readableBytes() < parser.bytesNeeded()) {
+                || waiting.readableBytes() < parser.bytesNeeded()
+                || !runsNow()) {
             return;
         }
         long base = waiting.memoryAddress();
         long at = process(base + waiting.readerIndex(), base + waiting.writerIndex());
         waiting.readerIndex((int) (at - base));
         int bytes = waiting.readableBytes();
-        long neededBytes = Math.max(INCOMPLETE_BYTES_MIN, Math.max(bytes, parser.bytesNeeded()));
+        // While others wait for memory, the next request must ask for its buffer behind them.
+        boolean yields =
+                bytes <= ReplyWriter.SHORT_BYTES_MAX && !processor.pressure().queue().isEmpty();
+        long neededBytes =
+                Math.max(INCOMPLETE_BYTES_MIN, Math.max(bytes, yields ? 0 : parser.bytesNeeded()));
         if (closed || bytes == 0) {
             waiting.release();
             rest = null;
-        } else if (waiting.readerIndex() > 0 && neededBytes < waiting.capacity() / OVERSIZE) {
+        } else if (waiting.readerIndex() > 0
+                && neededBytes < waiting.capacity() / (yields ? 1 : OVERSIZE)) {
             rest = copy(at, bytes, (int) neededBytes);
             waiting.release();
         } else if (waiting.readerIndex() > waiting.capacity() / 2) {
@@ -432,73 +495,99 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         }
         ByteBuf enough = waiting;
         if (waiting.writableBytes() < bytes) {
-            int all = waiting.readableBytes() + bytes;
-            enough = grow(waiting, RequestRoom.bytes(all, parser.bytesNeeded()));
+            enough =
+                    processor
+                            .memory()
+                            .grow(
+                                    waiting,
+                                    RequestRoom.forReceived(
+                                            (long) waiting.readableBytes() + bytes));
+            rest = enough;
             processor.countWaiting(bytes);
         }
-        if (enough != null) {
-            limitRest(write(enough, address, bytes));
+        appendedBytes += bytes;
+        if (appendedBytes >= ReplyWriter.SHORT_BYTES_MAX) {
+            appendedBytes = 0;
+            sentMuchAtMs = processor.steadyMs();
         }
-    }
-
-    /// {@return the new `rest`; null if the client was disconnected for its size}
-    private @Nullable ByteBuf grow(ByteBuf waiting, long bytes) {
-        ByteBuf larger = processor.memory().grow(client, waiting, bytes);
-        rest = larger;
-        return larger;
+        limitRest(write(enough, address, bytes));
     }
 
     private void limitRest(ByteBuf waiting) {
         long bytesMax = processor.queryBufferBytesMax(mustPause());
         if (waiting.readableBytes() > bytesMax) {
-            processor.queryBufferOverrun(client, bytesMax);
-            close();
+            overrun(bytesMax);
         }
+    }
+
+    private void overrun(long bytesMax) {
+        processor.queryBufferOverrun(client, bytesMax);
+        close();
     }
 
     /// Stops reading if more input would have no room, or could not run. Otherwise goes on. A little input is always read, which also
     /// shows when the client has disconnected.
     void limitReading() {
-        ByteBuf waiting = rest;
-        if (waiting == null
-                || waiting.readableBytes() <= BLOCKED_BYTES_MAX
-                || processing
-                || closed
-                || client.unfinished() != null) {
+        if (processing || closed || client.unfinished() != null || processor.busy().isActive()) {
             return;
         }
-        boolean reads = mustPause() ? hasRoomForPipeline(waiting) : hasRoomForRequest(waiting);
-        if (!closed) {
-            reading(reads);
+        room.keepsInput();
+        ByteBuf waiting = rest;
+        boolean isLittle =
+                waiting == null || waiting.readableBytes() <= processor.memory().unaskedBytes();
+        if (waiting == null || isLittle || (mustPause() && !room.readsAhead())) {
+            room.needsNoRequests();
+            reading(isLittle);
+        } else {
+            reading(makesRoomToRead(waiting));
         }
     }
 
-    /// Many clients send a whole pipeline before they read. If the node waited for them to read, both would wait for ever.
-    private boolean hasRoomForPipeline(ByteBuf waiting) {
-        BackPressure pressure = processor.pressure();
-        return pressure.holds(this)
-                && (waiting.capacity() - waiting.readableBytes() > waiting.capacity() / OVERSIZE
-                        || pressure.hasRoomForPipeline(2L * waiting.capacity()));
-    }
-
-    private boolean hasRoomForRequest(ByteBuf waiting) {
-        BackPressure pressure = processor.pressure();
-        long bytesNeeded = parser.bytesNeeded();
-        if (bytesNeeded <= waiting.capacity()
-                || bytesNeeded > processor.queryBufferBytesMax(false)
-                || !ClientMemory.counts(client)
-                || !pressure.reservesRequests()) {
-            pressure.forget(this);
-            return true;
+    private boolean makesRoomToRead(ByteBuf waiting) {
+        long bytesMax = processor.queryBufferBytesMax(mustPause());
+        long bytesNeeded = mustPause() ? 0 : parser.bytesNeeded();
+        if (bytesNeeded > bytesMax) {
+            overrun(bytesMax);
+            return false;
         }
-        long bytes = RequestRoom.wholeBytes(waiting.readableBytes(), bytesNeeded);
-        return pressure.admitsRequest(this, bytes) && grow(waiting, bytes) != null;
+        int bytes =
+                RequestRoom.bytes(
+                        waiting.capacity(), waiting.readableBytes(), bytesNeeded, bytesMax);
+        if (!room.mayKeepRequests(bytes)) {
+            return false;
+        }
+        if (bytes > waiting.capacity()) {
+            rest = processor.memory().grow(waiting, bytes);
+        }
+        return true;
     }
 
-    private void reading(boolean on) {
-        if (on != isReading()) {
-            receivedAtMs = processor.steadyMs();
-            activeAtMs = receivedAtMs;
+    @Override
+    public int readBytesMax() {
+        int bytesMax = processor.pressure().readBytesMax();
+        if (bytesMax == Integer.MAX_VALUE || !ClientMemory.counts(client)) {
+            return Integer.MAX_VALUE;
+        }
+        ByteBuf waiting = rest;
+        return waiting == null
+                ? bytesMax
+                : (int)
+                        Math.max(
+                                bytesMax,
+                                Math.min(waiting.capacity(), parser.bytesNeeded())
+                                        - waiting.readableBytes());
+    }
+
+    /// {@return the memory of the requests that have not run yet}
+    long keptBytes() {
+        ByteBuf waiting = rest;
+        return waiting == null ? 0 : waiting.capacity();
+    }
+
+    void reading(boolean on) {
+        if (on != isReading() && !closed) {
+            activeAtMs = processor.steadyMs();
+            sentMuchAtMs = activeAtMs;
             channel.config().setAutoRead(on);
         }
     }
@@ -509,7 +598,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
     /// {@return whether no command of this client may run now}
     private boolean mustPause() {
-        return withheld || client.blocked() != null;
+        return withheld || deferred || client.blocked() != null;
     }
 
     /// Takes the replies that `reply` holds; they are sent at the end of the turn.
@@ -639,6 +728,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         hasArrived = false;
         rest = null;
         processing = false;
+        deferred = false;
         parser.forget();
         return bytes;
     }
@@ -687,12 +777,19 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
                         channel.close();
                     }
                 };
-        channel.eventLoop().schedule(check, BackPressure.STUCK_MS_MAX, TimeUnit.MILLISECONDS);
+        channel.eventLoop().schedule(check, DisconnectRules.STUCK_MS_MAX, TimeUnit.MILLISECONDS);
     }
 
     @Override
     public void send(Consumer<ReplyWriter> writer) {
-        processor.reply(this, writer, false, ReplyBarrier.NOTHING_TO_SCREEN);
+        processor.reply(
+                this,
+                reply -> {
+                    writer.accept(reply);
+                    room.pushed(reply.writtenBytes());
+                },
+                false,
+                ReplyBarrier.NOTHING_TO_SCREEN);
     }
 
     void beganToWait(long screening) {
@@ -703,9 +800,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     public void endWait(Consumer<ReplyWriter> writer) {
         // No later command of this client may run before the reply is queued.
         client.block(ANSWERED);
+        room.ran();
         boolean underLease = processor.runsUnderLease();
         processor.outsideBatches(() -> {
-            client.unblock();
+            client.unblock(ClientWait.Kind.ANSWERED);
+            room.answered(0);
             if (!client.wantsNoReply()) {
                 processor.reply(this, writer, underLease, waitScreening);
             }
@@ -741,6 +840,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     @Override
     public void resume() {
         if (closed || mustPause()) {
+            closeIfInputEnded();
             return;
         }
         // What a client sends after a command that takes many turns would pile up behind it.
@@ -752,6 +852,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
                 reading(true);
             }
             limitReading();
+            closeIfInputEnded();
         } catch (RuntimeException | Error e) {
             failed(e);
         }
@@ -769,7 +870,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         channel.close();
         dropRest();
         processor.busy().forget(this);
-        processor.pressure().forget(this);
+        room.place().leave();
         // Remove the client now, so that nothing finds it while the socket is being closed.
         registry.remove(client);
     }
@@ -838,7 +939,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public long outputMemoryBytes() {
-        return mayHaveOutput ? replies.memoryBytes() : 0;
+        return (mayHaveOutput ? replies.memoryBytes() : 0) + room.answerBytes();
     }
 
     @Override

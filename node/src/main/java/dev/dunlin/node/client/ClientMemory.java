@@ -13,9 +13,14 @@ import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.heap.HeapWatch;
 import dev.dunlin.node.loop.BufferMemory;
 import dev.dunlin.node.memory.MemoryAccount;
+import dev.dunlin.node.pressure.DisconnectRules;
+import dev.dunlin.node.pressure.Meter;
+import dev.dunlin.node.pressure.Place;
+import dev.dunlin.node.pressure.PressureRules;
 import dev.dunlin.node.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -25,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Measures the memory that all clients take together, and limits it to `maxmemory-clients` and to their room in the [MemoryAccount].
-/// [BackPressure] makes clients wait before the room is full. If they still take too much, the largest is disconnected first.
+/// [BackPressure] makes clients wait before the room is full. If they still take too much, [DisconnectRules] choose who goes.
 ///
 /// Measuring all clients in every turn would cost too much. Instead, the bytes by which they may have grown are added up. They
 /// are measured only when the last result plus that growth could be above a limit, and, if `maxmemory` is set, after much growth
@@ -33,20 +38,20 @@ import org.slf4j.LoggerFactory;
 ///
 /// A buffer that several clients share counts once: each of them is charged an equal part.
 ///
-/// What clients keep in the Java heap is charged to their accounts and counts too. As a backstop for what is not charged, the largest clients
+/// What clients keep in the Java heap is charged to their accounts, and counts towards `maxmemory-clients`. As a backstop for what is not charged, the largest clients
 /// are disconnected when the heap is nearly full.
 ///
 /// Replicas and the link to the primary do not count. Clients that have sent CLIENT NO-EVICT count, but are disconnected only
 /// when they are stuck while others wait for memory.
 ///
 /// Thread: owned by the node's loop.
-public final class ClientMemory {
+public final class ClientMemory implements Meter {
     private static final Logger LOG = LoggerFactory.getLogger(ClientMemory.class);
 
     /// A longer buffer gets its pages as the request arrives. Clearing all of them at once would hold up the loop.
     private static final int POOLED_BYTES_MAX = 4 << 20;
 
-    /// Within a turn, clients may exceed their limit by this part of their room.
+    /// Clients may exceed a fixed room by this part of it. Their room is half of the buffer memory, so the rest has space for that.
     private static final int EXCESS_PART = 8;
 
     /// The heap is checked after so many bytes of traffic. A waiting reply of a few bytes takes some hundred of the heap.
@@ -73,7 +78,7 @@ public final class ClientMemory {
     private final ClientRegistry registry;
     private final Settings settings;
     private final MemoryAccount node;
-    private final ReplyRoomRules replies;
+    private final SliceRules slices;
     private final KeyspaceStats stats;
     private final LongSupplier steadyMs;
     private long configuredBytes;
@@ -91,8 +96,8 @@ public final class ClientMemory {
     /// The part of [#measuredBytes] that was waiting to be sent.
     private long measuredOutputBytes;
 
-    /// The part of [#measuredBytes] that transactions had queued.
-    private long measuredQueuedBytes;
+    /// The part of [#measuredBytes] that is in the Java heap, which has a share of its own in the memory limit.
+    private long measuredHeapBytes;
 
     /// Whether much of the output may have been sent since, in an earlier turn.
     private boolean mayHaveDrained;
@@ -117,7 +122,7 @@ public final class ClientMemory {
         this.settings = settings;
         this.node = node;
         this.roomBytes = node.clientRoomBytes(0);
-        this.replies = new ReplyRoomRules(BufferShares.ofProcess().clientBytes());
+        this.slices = new SliceRules(BufferShares.ofProcess().clientBytes());
         this.stats = stats;
         stats.memoryLimitBytes = node.limitBytes();
         stats.clientsBorrow = node.borrows();
@@ -141,15 +146,14 @@ public final class ClientMemory {
                         : Math.max(UNMEASURED_BYTES_MIN, wholeBytes / UNMEASURED_PART);
     }
 
-    ReplyRoomRules replies() {
-        return replies;
+    SliceRules slices() {
+        return slices;
     }
 
-    /// {@return the room and what is taken of it} The estimate counts all traffic as growth, so a shortage is confirmed by measuring.
-    ///
-    /// @param unqueuedBytes replies that are allocated, but belong to no client yet
-    /// @param moreBytes what is about to be allocated. Free space inside the pool may not fit it, so that is no part of the room.
-    PressureRules pressure(long unqueuedBytes, long moreBytes) {
+    /// The estimate counts all traffic as growth, so a shortage is confirmed by measuring. Free space inside the pool may not fit
+    /// what is about to be allocated, so that is no part of the room.
+    @Override
+    public PressureRules rules(long unqueuedBytes, long moreBytes) {
         PressureRules estimate = estimate(unqueuedBytes);
         if (estimate.isShort(unqueuedBytes + moreBytes)
                 && grownBytes > 0
@@ -162,48 +166,69 @@ public final class ClientMemory {
     }
 
     private PressureRules estimate(long unqueuedBytes) {
-        long takenBytes = measuredBytes + grownBytes;
-        return new PressureRules(node.clientRoomBytes(takenBytes + unqueuedBytes), takenBytes);
+        long room = node.clientRoomBytes(bufferBytes() + unqueuedBytes);
+        return new PressureRules(
+                room,
+                Math.max(room, node.clientRoomBytesMax()),
+                room + excessBytes(room),
+                bufferBytes());
     }
 
-    /// {@return false if at least half of the room is free} Cheap enough for each batch.
-    boolean mayBeShort() {
-        return measuredBytes + grownBytes > roomBytes / 2;
+    /// {@return what the buffers of all clients take at most}
+    private long bufferBytes() {
+        return measuredBytes - measuredHeapBytes + grownBytes;
     }
 
-    /// See [MemoryAccount#hasMostOfItsRoom].
-    boolean hasMostOfItsRoom() {
-        return node.hasMostOfItsRoom();
+    /// {@return by how much clients may exceed their room before one is disconnected}
+    private long excessBytes(long room) {
+        long bytesMax = node.limitBytes() > 0 ? node.clientExcessBytesMax() : Long.MAX_VALUE;
+        return node.borrows() ? bytesMax : Math.min(bytesMax, room / EXCESS_PART);
     }
 
-    long replyBytesMax() {
-        return PressureRules.replyBytesMax(node.clientRoomBytesMax());
+    /// {@return how much more clients may take before half of the room is in use} Cheap enough for each batch.
+    long plentyBytes() {
+        return roomBytes / 2 - bufferBytes();
+    }
+
+    @Override
+    public long unaskedBytes() {
+        return PressureRules.unaskedBytes(roomBytes, registry.count());
+    }
+
+    @Override
+    public Collection<Place> places() {
+        List<Place> places = new ArrayList<>(registry.count());
+        for (Client client : registry.all()) {
+            if (counts(client) && client.link() instanceof ClientConnection connection) {
+                places.add(connection.room().place());
+            }
+        }
+        return places;
+    }
+
+    @Override
+    public long nowMs() {
+        return steadyMs.getAsLong();
     }
 
     /// See [ReplyWriter.Room#workBytesMax].
     long workBytesMax() {
-        return node.borrows() ? replyBytesMax() : Long.MAX_VALUE;
+        return node.borrows()
+                ? PressureRules.replyBytesMax(node.clientRoomBytesMax())
+                : Long.MAX_VALUE;
     }
 
-    /// {@return whether long replies were waiting to be sent at the last measurement}
-    boolean hasUnreadReplies() {
-        return measuredOutputBytes > ReplyWriter.SHORT_BYTES_MAX;
-    }
-
-    /// {@return whether long transactions must take turns, as of the last measurement}
-    boolean hasQueuedMuch() {
-        return PressureRules.transactionsTakeTurns(roomBytes, measuredQueuedBytes);
-    }
-
-    /// {@return the size above which the largest client is disconnected}
-    private long limitBytes() {
-        roomBytes = node.clientRoomBytes(measuredBytes + grownBytes);
-        return Math.min(configuredBytes, node.clientLimitBytes(roomBytes));
+    /// {@return by how much the clients may be above `maxmemory-clients` or the limit of their room}
+    private long overBytes() {
+        roomBytes = node.clientRoomBytes(bufferBytes());
+        return Math.max(
+                measuredBytes + grownBytes - configuredBytes,
+                bufferBytes() - roomBytes - excessBytes(roomBytes));
     }
 
     public void tick() {
         measuredForShortage = false;
-        if (node.limitBytes() > 0 || hasQueuedMuch()) {
+        if (node.limitBytes() > 0) {
             measureIfDue();
         }
         unwatchedBytes = UNWATCHED_BYTES;
@@ -222,17 +247,17 @@ public final class ClientMemory {
     public long measure() {
         long sum = 0;
         measuredOutputBytes = 0;
-        measuredQueuedBytes = 0;
+        measuredHeapBytes = 0;
         mayHaveDrained = false;
         for (Client client : registry.all()) {
             if (counts(client)) {
                 sum += client.memoryBytes();
                 measuredOutputBytes += client.link().outputMemoryBytes();
-                measuredQueuedBytes += client.transaction().memoryBytes();
+                measuredHeapBytes += client.heap().bytes();
             }
         }
         measuredBytes = sum;
-        node.clientsTake(sum);
+        node.clientsTake(sum - measuredHeapBytes);
         measuredAtMs = steadyMs.getAsLong();
         measuredClients = registry.count();
         grownBytes = 0;
@@ -273,32 +298,46 @@ public final class ClientMemory {
             measure();
         }
         mayHaveDrained = measuredOutputBytes > grownBytesMax;
-        if (measuredBytes + grownBytes <= limitBytes() || measure() <= limitBytes()) {
+        if (overBytes() <= 0) {
             return;
         }
-        long limitBytes = limitBytes();
-        List<Client> largest = new ArrayList<>(registry.all());
-        largest.removeIf(client -> !counts(client) || client.noEvict());
-        largest.sort(Comparator.comparingLong(Client::memoryBytes).reversed());
-        for (Client client : largest) {
-            if (measuredBytes <= limitBytes) {
-                return;
+        measure();
+        if (measuredBytes > configuredBytes) {
+            for (Client client : largestFirst(Client::memoryBytes)) {
+                if (measuredBytes > configuredBytes && !client.noEvict()) {
+                    evict(client, "takes most");
+                }
             }
-            evict(client, "takes most");
         }
-        if (measuredBytes > limitBytes) {
+        if (overBytes() > 0) {
+            DisconnectRules.forLimit(this, holder -> ConnectionRoom.of(holder).client().noEvict())
+                    .forEach(this::disconnect);
+        }
+        if (overBytes() > 0) {
             LOG.warn(
                     "client memory is over the limit and no client can be evicted used={} limit={}",
                     measuredBytes,
-                    limitBytes);
+                    measuredBytes - overBytes());
         }
+    }
+
+    void disconnect(DisconnectRules.Choice choice) {
+        Client client = ConnectionRoom.of(choice.holder()).client();
+        evict(
+                client,
+                switch (choice.reason()) {
+                    case STUCK ->
+                            client.link().outputMemoryBytes() > 0
+                                    ? "reads nothing"
+                                    : "sends nothing";
+                    case BEHIND_ON_MESSAGES -> "reads its messages too slowly";
+                    case ABOVE_ITS_LIMIT, LARGEST -> "takes most";
+                });
     }
 
     /// Same as [#enforce], in the middle of a turn. The margin keeps it from measuring all clients for each that it disconnects.
     void enforceIfFarOver() {
-        long limitBytes = limitBytes();
-        long excessBytes = node.borrows() ? node.clientExcessBytesMax() : roomBytes / EXCESS_PART;
-        if (Math.min(measuredBytes, limitBytes) + grownBytes > limitBytes + excessBytes) {
+        if (Math.min(overBytes(), grownBytes) > excessBytes(roomBytes)) {
             enforce();
         }
     }
@@ -332,49 +371,16 @@ public final class ClientMemory {
                 .toList();
     }
 
-    /// Moves what a client has sent into a buffer that can take more. Other clients may have to make room for it.
-    ///
-    /// @param bytes the new size; see [RequestRoom]
-    /// @return null when the client takes too much itself, and was disconnected; that has released `full`
-    @Nullable ByteBuf grow(Client client, ByteBuf full, long bytes) {
-        if (!makeRoom(client, bytes)) {
-            return null;
-        }
+    /// Moves what a client has sent into a buffer that can take more, and releases `full`.
+    ByteBuf grow(ByteBuf full, int bytes) {
         ByteBuf larger =
                 bytes > POOLED_BYTES_MAX && bytes < Integer.MAX_VALUE / 2
-                        ? MappedBuffer.allocate((int) bytes)
-                        : BufferMemory.required((int) bytes);
+                        ? MappedBuffer.allocate(bytes)
+                        : BufferMemory.required(bytes);
+        grownBytes += bytes;
         larger.writeBytes(full);
         full.release();
         return larger;
-    }
-
-    /// Makes room for the `bytes` that the request of `client` will take instead of what it takes now. While it is copied, both exist. The
-    /// clients that take most are disconnected.
-    ///
-    /// @return false when `client` was one of them
-    private boolean makeRoom(Client client, long bytes) {
-        if (!counts(client)) {
-            return true;
-        }
-        if (bytes > ReplyWriter.SHORT_BYTES_MAX
-                && measuredBytes + grownBytes + bytes > limitBytes()) {
-            measure();
-            long limitBytes = limitBytes();
-            while (measuredBytes + bytes > limitBytes) {
-                Client largest = largest();
-                if (largest != null && largest != client && largest.memoryBytes() >= bytes) {
-                    evict(largest, "takes most");
-                } else if (client.noEvict()) {
-                    break;
-                } else {
-                    evict(client, "takes most");
-                    return false;
-                }
-            }
-        }
-        grownBytes += bytes;
-        return true;
     }
 
     /// Disconnects the client that takes most, because memory has run out although all limits were kept.
@@ -395,6 +401,7 @@ public final class ClientMemory {
 
     void evict(Client client, String reason) {
         measuredBytes -= client.memoryBytes();
+        measuredHeapBytes -= client.heap().bytes();
         LOG.info(
                 "client evicted reason=\"{}\" client=\"{}\"",
                 reason,

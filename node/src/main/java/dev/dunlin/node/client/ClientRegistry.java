@@ -154,7 +154,7 @@ public final class ClientRegistry {
                 client.link().endWait(reply -> reply.error(elsewhere));
             } else if (!client.followsRedirects() || !command.has(Flag.READONLY)) {
                 blocked.cancel();
-                client.unblock();
+                client.unblock(blocked.kind());
                 client.closeAfterReplies();
                 client.link().send(reply -> reply.error(RespError.UNBLOCKED_BY_ROLE_CHANGE));
             }

@@ -66,9 +66,6 @@ public final class CommandProcessor {
     private final @Nullable Command get;
     private final long requestBytesMax = BufferShares.ofProcess().requestBytes();
 
-    /// With more replies than this, the rest of a pipeline waits, so that none of its writes loses its reply for lack of memory.
-    private final long repliesBytesMax = BufferShares.ofProcess().clientBytes() / 2;
-
     private final Requests requests = new Requests();
     private final Args args;
 
@@ -140,7 +137,6 @@ public final class CommandProcessor {
         this.get = table.find("get");
         reply.shortcut(this::sendLongGet);
         reply.unchanged(runner::hasChangedNothing);
-        ctx.listeners().blockedKeys().room(new BlockedReplyRoom(clientMemory, pressure), runner);
     }
 
     /// Runs all complete requests between two addresses, and queues their replies.
@@ -149,7 +145,7 @@ public final class CommandProcessor {
     long process(ClientConnection connection, RequestParser parser, long from, long to) {
         Client client = connection.client();
         beginBatch();
-        beginReplies(client);
+        beginReplies(connection);
         long at = from;
         try {
             while (at < to && connection.takesCommands()) {
@@ -188,10 +184,19 @@ public final class CommandProcessor {
     private void processTogether(List<ClientConnection> connections) {
         int next = 0;
         while (next < connections.size()) {
+            if (!connections.get(next).isInBatch()) {
+                sendIfMuch();
+                connections.get(next++).runDeferred();
+                continue;
+            }
             int clients = 0;
             beginBatch();
             try {
-                for (; next < connections.size() && takesMore(clients); next++) {
+                for (;
+                        next < connections.size()
+                                && takesMore(clients)
+                                && connections.get(next).isInBatch();
+                        next++) {
                     ClientConnection connection = connections.get(next);
                     if (connection.takesArrived()) {
                         int before = requests.count();
@@ -247,12 +252,12 @@ public final class CommandProcessor {
             ClientConnection connection = sources[i];
             // After long replies, each further client gets a batch of its own, with a chance to
             // send before it.
-            if (!connection.isInBatch() || turn.hasMuch()) {
+            if (!connection.isInBatch() || turn.hasMuch() || reads.isDeferring()) {
                 connection.parser().forget();
                 first = lastRequest[i];
                 continue;
             }
-            beginReplies(connection.client());
+            beginReplies(connection);
             long consumed = connection.arrivedFrom();
             try {
                 if (connection.takesCommands()) {
@@ -290,12 +295,12 @@ public final class CommandProcessor {
         runner.timing().batchEnded();
     }
 
-    private void beginReplies(Client client) {
+    private void beginReplies(ClientConnection connection) {
         inHandover = barrier.isHandingOver();
         underLease = barrier.holdsLease();
         ranOnKeys = false;
         batchDependence.begin();
-        reply.begin(client.resp3());
+        reply.begin(connection.client().resp3(), connection.room());
     }
 
     private void queueReplies(ClientConnection connection) {
@@ -402,21 +407,25 @@ public final class CommandProcessor {
             ClientConnection connection, int first, int end, long start, long parsed) {
         Client client = connection.client();
         boolean limited = settings.outputBuffer().hardBytes() > 0;
-        boolean mustRead = pressure.begin(connection);
+        long unaskedBytes = pressure.unaskedReplyBytes();
+        if (unaskedBytes < 0 && first < end) {
+            connection.room().needsNoRequests();
+        }
         for (int i = first; i < end; i++) {
             requests.bindTo(args, i);
             runningRequest = i;
             if (slots[i] >= 0) {
                 args.cacheKeyHash(requireNonNull(rows[i]).firstKey(), hashes[i], slots[i]);
             }
-            if (mustRunInTask(client, rows[i])) {
-                continueInTask(client);
+            Command called = called(rows[i]);
+            if (called != null && called.runsScripts(client) && !loop.isInTask()) {
+                // It may have to serve the sockets while it runs.
+                reads.deferScript();
+                connection.defer();
                 return i == first ? start : requests.end(i - 1);
             }
-            boolean waitsForMemory =
-                    (mustRead || reply.takenBytes() > repliesBytesMax) && showsData(rows[i]);
-            if (waitsForMemory || !run(connection, rows[i])) {
-                hold(connection, called(rows[i]), waitsForMemory || pressure.lackedRoom());
+            if (!runWithRoom(connection, rows[i], called, reply.takenBytes() <= unaskedBytes)) {
+                hold(connection);
                 return i == first ? start : requests.end(i - 1);
             }
             if (limited && connection.limitOutput(reply.writtenBytes())) {
@@ -429,40 +438,53 @@ public final class CommandProcessor {
         return parsed;
     }
 
-    private boolean showsData(@Nullable Command row) {
-        Command called = called(row);
-        return called != null && called.showsData();
+    /// {@return false if the command must wait}
+    ///
+    /// @param isPlenty whether so much memory is free that short replies need not ask for it
+    private boolean runWithRoom(
+            ClientConnection connection,
+            @Nullable Command row,
+            @Nullable Command called,
+            boolean isPlenty) {
+        ConnectionRoom room = connection.room();
+        if (called == null) {
+            return run(connection, row);
+        }
+        if (!isPlenty
+                && called.showsData()
+                && !room.mayRun(reply.takenBytes(), called.has(Flag.WRITE))) {
+            return false;
+        }
+        if (!called.runsCommands(connection.client())) {
+            return run(connection, row);
+        }
+        long shape = called.isExec() ? connection.client().transaction().shape() : scriptShape();
+        if (!room.mayRunUnknown(reply.takenBytes(), shape, isPlenty) || !run(connection, row)) {
+            return false;
+        }
+        room.ranUnknown(shape);
+        return true;
     }
 
-    private void hold(ClientConnection connection, @Nullable Command command, boolean forMemory) {
-        ReplyRoomRules room = clientMemory.replies();
-        if (forMemory) {
-            pressure.hold(connection);
-        } else if (!room.mayQueueMore() && command != null && command.has(Flag.READONLY)) {
-            heldClients.holdForRoom(connection.client(), room);
+    /// The first argument is the script's text, its SHA1 or the name of its function.
+    private long scriptShape() {
+        return args.count() < 2
+                ? 0
+                : args.bytes(1)
+                        + ctx.keyspace()
+                                .hash(args.address(1), Math.min(args.bytes(1), MEMBER_BYTES_MAX));
+    }
+
+    private void hold(ClientConnection connection) {
+        if (connection.room().isWaiting()) {
+            connection.room().hold();
         } else {
             heldClients.hold(connection.client());
         }
     }
 
-    /// {@return whether the command may have to serve sockets while it runs, but cannot do so now}
-    private boolean mustRunInTask(Client client, @Nullable Command row) {
-        Command called = called(row);
-        return called != null && called.runsScripts(client) && !loop.isInTask();
-    }
-
     private @Nullable Command called(@Nullable Command row) {
         return row == null ? null : row.resolve(args);
-    }
-
-    /// Runs the client's next commands in a task of their own.
-    private void continueInTask(Client client) {
-        client.block(() -> {});
-        loop.submit(() -> {
-            loop.turn();
-            client.unblock();
-            client.link().resume();
-        });
     }
 
     private boolean run(ClientConnection connection, @Nullable Command row) {
@@ -474,6 +496,7 @@ public final class CommandProcessor {
         if (!done) {
             return false;
         }
+        connection.room().ran();
         Command ran = client.lastCommand();
         ranOnKeys |= ran != null && ran.concernsKeys();
         if (client.blocked() == null) {

@@ -30,8 +30,12 @@ final class OutgoingReplies {
     /// So many queued buffers of a client may be mostly empty, unless many clients have some.
     private static final int LOOSE_BUFFERS_MAX = 2;
 
+    /// Clients that wait for the memory of smaller buffers are served at the next tick.
+    private static final int NOTICED_BYTES_MIN = 16 * 1024;
+
     private final ClientSocket socket;
-    private final ReplyRoomRules room;
+    private final Runnable onFreed;
+    private final SliceRules room;
     private final Channel channel;
     private final DirectSend direct;
 
@@ -49,16 +53,15 @@ final class OutgoingReplies {
 
     private final OutputWatch watch = new OutputWatch();
 
-    /// What `room` has counted for `queued`.
-    private long countedBytes;
-
     /// Large unused parts of the buffers that the channel has. A long reply keeps its whole buffer, also if most of it was sent at once.
     private long unusedBytes;
 
     /// Created for the first shared buffer.
     private @Nullable SharedWrites shared;
 
-    OutgoingReplies(ClientSocket socket, ReplyRoomRules room) {
+    /// @param onFreed called when the socket has taken a long reply
+    OutgoingReplies(ClientSocket socket, SliceRules room, Runnable onFreed) {
+        this.onFreed = onFreed;
         this.socket = socket;
         this.room = room;
         this.channel = socket.channel();
@@ -77,25 +80,10 @@ final class OutgoingReplies {
                 i++) {
             queued.set(i, BufferMemory.fitted(queued.get(i)));
         }
-        count(countedBytes + ownBytesFrom(before));
         if (queued.size() > dependences.length) {
             dependences = Arrays.copyOf(dependences, 2 * queued.size());
         }
         Arrays.fill(dependences, before, queued.size(), dependence);
-    }
-
-    private long ownBytesFrom(int first) {
-        long bytes = 0;
-        for (int i = first; i < queued.size(); i++) {
-            ByteBuf reply = queued.get(i);
-            bytes += BufferMemory.isShared(reply) ? 0 : reply.capacity();
-        }
-        return bytes;
-    }
-
-    private void count(long bytes) {
-        room.queued(bytes - countedBytes);
-        countedBytes = bytes;
     }
 
     /// Writes replies in order, up to the first one that the barrier does not let pass.
@@ -114,7 +102,9 @@ final class OutgoingReplies {
             writtenBytes += reply.readableBytes();
             if (count == 1 && !needsSlices(reply) && direct.trySend(reply)) {
                 queued.clear();
-                count(0);
+                if (reply.capacity() >= NOTICED_BYTES_MIN) {
+                    onFreed.run();
+                }
                 reply.release();
                 return decision;
             }
@@ -129,7 +119,6 @@ final class OutgoingReplies {
             System.arraycopy(dependences, safe, dependences, 0, count - safe);
         }
         if (safe > 0) {
-            count(ownBytesFrom(0));
             channel.flush();
         }
         return decision;
@@ -154,10 +143,14 @@ final class OutgoingReplies {
         ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
         ByteBuf kept = pending == null || pending.isEmpty() ? reply : BufferMemory.fitted(reply);
         int unused = unusedBytes(kept);
+        boolean isLong = kept.capacity() >= NOTICED_BYTES_MIN;
         ChannelFuture sent = channel.write(kept);
-        if (unused > 0) {
+        if (isLong) {
             unusedBytes += unused;
-            sent.addListener(_ -> unusedBytes -= unused);
+            sent.addListener(_ -> {
+                unusedBytes -= unused;
+                onFreed.run();
+            });
         }
     }
 
@@ -182,7 +175,6 @@ final class OutgoingReplies {
     void drop() {
         queued.forEach(ByteBuf::release);
         queued.clear();
-        count(0);
     }
 
     /// {@return whether so much is queued that the client's next command must wait}

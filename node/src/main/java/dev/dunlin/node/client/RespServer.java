@@ -48,6 +48,9 @@ public final class RespServer implements AutoCloseable {
     /// borrows the bytes, so one buffer serves all.
     private static final int READ_BYTES_MAX = 64 * 1024;
 
+    /// While clients wait for memory, reads are smaller. This limit holds for all connections, so also for uploads that have room.
+    private static final int READ_BYTES_MIN = 8 * 1024;
+
     /// Reads of one connection in one turn, so that it cannot starve the others.
     private static final int READS_MAX = 4;
 
@@ -58,6 +61,7 @@ public final class RespServer implements AutoCloseable {
     private static final long CLOSE_MS_MAX = 1000;
 
     private final NodeLoop loop;
+    private final BackPressure pressure;
     private final Transport transport;
     private final Settings settings;
     private final Admission admission;
@@ -79,6 +83,7 @@ public final class RespServer implements AutoCloseable {
             CommandProcessor processor,
             KeyspaceStats stats) {
         this.loop = loop;
+        this.pressure = processor.pressure();
         this.transport = transport;
         this.settings = settings;
         this.connections = new DefaultChannelGroup(loop.eventLoop());
@@ -186,6 +191,7 @@ public final class RespServer implements AutoCloseable {
                                                 ? READ_BYTES
                                                 : READ_BYTES_MAX,
                                         READ_BYTES_MAX)
+                                .limitedTo(() -> Math.max(READ_BYTES_MIN, pressure.readBytesMax()))
                                 .maxMessagesPerRead(READS_MAX))
                 .childOption(
                         ChannelOption.WRITE_BUFFER_WATER_MARK,

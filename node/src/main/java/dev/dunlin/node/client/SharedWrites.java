@@ -23,7 +23,7 @@ final class SharedWrites {
     /// Null without TLS.
     private final @Nullable SlicedWrites slices;
 
-    SharedWrites(ClientSocket socket, ReplyRoomRules room) {
+    SharedWrites(ClientSocket socket, SliceRules room) {
         channel = socket.channel();
         slices = socket.tls() == null ? null : new SlicedWrites(room);
         if (slices != null) {

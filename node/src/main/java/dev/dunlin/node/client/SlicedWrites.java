@@ -20,12 +20,12 @@ final class SlicedWrites extends ChannelOutboundHandlerAdapter {
 
     private record Write(ByteBuf bytes, ChannelPromise promise) {}
 
-    private final ReplyRoomRules room;
+    private final SliceRules room;
     private final ArrayDeque<Write> waiting = new ArrayDeque<>(2);
     private long unsentBytes;
     private boolean sliceIsUnderWay;
 
-    SlicedWrites(ReplyRoomRules room) {
+    SlicedWrites(SliceRules room) {
         this.room = room;
     }
 

@@ -19,12 +19,19 @@ import java.util.function.Consumer;
 /// Why not each at once: a client that does not pipeline sends one command per turn, and that command alone would wait for the
 /// memory that it needs. The commands of two hundred such clients together are a batch, just like a pipeline.
 ///
-/// Their bytes are copied into one buffer, so the receive buffer is free for the next socket.
+/// Their bytes are copied into one buffer, so the receive buffer is free for the next socket. A long read is run in place instead, after
+/// those that came before it. A script can only run in a task, so it and all later reads of the turn are deferred to that.
 ///
 /// Thread: owned by the node's loop.
 final class TurnReads {
-    /// What [#copy] returns when the buffer is full.
+    /// What [#copy] returns for a long read, or when the buffer is full.
     static final long NO_ROOM = 0;
+
+    /// A read of more bytes than this is a pipeline, and large enough for a batch of its own.
+    private static final int FIRST_READ_BYTES_MAX = 2048;
+
+    /// Behind others, copying so much costs less than ending their batch early.
+    private static final int READ_BYTES_MAX = 16 * 1024;
 
     private static final int BYTES_MIN = 16 * 1024;
     private static final int BYTES_MAX = 1 << 20;
@@ -34,6 +41,11 @@ final class TurnReads {
 
     private int usedBytes;
     private boolean wasFull;
+    private boolean scheduled;
+    private boolean isRunning;
+
+    /// Whether a script waits for the task.
+    private boolean deferring;
 
     private final NodeLoop loop;
     private final Consumer<List<ClientConnection>> processor;
@@ -45,7 +57,7 @@ final class TurnReads {
     TurnReads(NodeLoop loop, Consumer<List<ClientConnection>> processor) {
         this.loop = loop;
         this.processor = processor;
-        this.run = loop.reusable(this::run);
+        this.run = loop.reusable(this::runInTask);
     }
 
     private static ByteBuf allocate(int capacity) {
@@ -54,6 +66,9 @@ final class TurnReads {
 
     /// {@return the address of a copy that is valid until the connections of [#add] have run, or [#NO_ROOM]}
     long copy(long address, int count) {
+        if (count > (waiting.isEmpty() ? FIRST_READ_BYTES_MAX : READ_BYTES_MAX)) {
+            return NO_ROOM;
+        }
         if (count > bytes.capacity() - usedBytes) {
             wasFull = true;
             return NO_ROOM;
@@ -66,19 +81,45 @@ final class TurnReads {
 
     /// Remembers a connection with received bytes that were not parsed yet.
     void add(ClientConnection connection) {
-        if (waiting.isEmpty()) {
+        if (!scheduled) {
+            scheduled = true;
             loop.submit(run);
         }
         waiting.add(connection);
+    }
+
+    /// Runs what was read earlier in this turn, as far as that is possible now.
+    void runEarlier() {
+        if (!waiting.isEmpty() && !deferring && !isRunning) {
+            run();
+        }
+    }
+
+    /// Notes that the next command is a script, which has to wait for the task. Its connection must be added.
+    void deferScript() {
+        deferring = true;
+    }
+
+    /// {@return whether commands would overtake a script if they ran now}
+    boolean isDeferring() {
+        return deferring;
+    }
+
+    private void runInTask() {
+        scheduled = false;
+        deferring = false;
+        run();
     }
 
     private void run() {
         List<ClientConnection> all = waiting;
         waiting = running;
         running = all;
+        isRunning = true;
         try {
             processor.accept(all);
         } finally {
+            isRunning = false;
             all.clear();
         }
         if (waiting.isEmpty()) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.base.Invariant;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.node.acl.User;
@@ -500,11 +501,21 @@ public final class Client {
 
     /// Stops running this client's commands until [#unblock].
     public void block(ClientWait why) {
+        Invariant.check(
+                blocked == null || blocked.kind().mayBecome(why.kind()),
+                "a client has one wait at a time");
         blocked = why;
     }
 
-    public void unblock() {
-        blocked = null;
+    public boolean waitsFor(ClientWait.Kind kind) {
+        return blocked != null && blocked.kind() == kind;
+    }
+
+    /// Ends a wait of this kind. One that has replaced it goes on.
+    public void unblock(ClientWait.Kind kind) {
+        if (waitsFor(kind)) {
+            blocked = null;
+        }
     }
 
     /// {@return how many bytes the client's buffers, queued commands and other state take}

@@ -522,6 +522,11 @@ public final class Command {
                                 .anyMatch(queued -> queued.runsScripts));
     }
 
+    /// {@return whether it runs other commands now, so that the size of its reply is unknown until data has changed}
+    public boolean runsCommands(Client client) {
+        return (isExec || runsScripts) && isExec == client.transaction().isOpen();
+    }
+
     /// Determines from the arguments what a call does with its key.
     @FunctionalInterface
     public interface KeyFlags {

@@ -7,6 +7,7 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.command.link.ClientRoom;
 import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.command.link.UnfinishedWork;
 import dev.dunlin.node.command.log.CommandQueue;
@@ -17,6 +18,7 @@ import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.heap.HeapWatch;
 import dev.dunlin.node.resp.ReplyWriter;
+import dev.dunlin.node.resp.ReplyWriter.Waiting;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.tracking.Tracker;
 import dev.dunlin.store.offheap.HashIndex;
@@ -59,7 +61,7 @@ public final class CommandRunner {
     private final LogUnit unit;
     private final Removals removals;
     private final InternalErrors internalErrors;
-    private final long replyBytesMax = BufferShares.ofProcess().clientBytes();
+    private final long messageBytesMax = BufferShares.ofProcess().clientBytes();
 
     /// The queued command that EXEC runs.
     private final Args queuedArgs;
@@ -92,8 +94,8 @@ public final class CommandRunner {
     /// Whether the last command was such a message.
     private boolean ranMessage;
 
-    /// Whether there was no memory for the reply to the last command, so that the command must run again later.
-    private boolean waitsForRoom;
+    /// Whether the last command must run again later, because its reply has lacked memory or its work is unfinished.
+    private boolean runsAgain;
 
     /// [CommandContext#changesOfCommands] when the running command began.
     private long changesAtCall;
@@ -129,6 +131,7 @@ public final class CommandRunner {
         this.removals = new Removals(ctx, log);
         this.internalErrors = new InternalErrors(ctx);
         ctx.runner(this);
+        ctx.listeners().blockedKeys().unchanged(this::hasChangedNothing);
     }
 
     /// {@return what measures how long commands take}
@@ -234,12 +237,11 @@ public final class CommandRunner {
         }
         Command ready = java.util.Objects.requireNonNull(command);
         if (willBeQueued(client, ready)) {
-            queue(client, ready, args, reply);
-            return true;
+            return queue(client, ready, args, reply);
         }
         callAlone(client, ready, args, reply, false);
-        if (waitsForRoom) {
-            waitsForRoom = false;
+        if (runsAgain) {
+            runsAgain = false;
             return false;
         }
         if (client.crossesSlots()) {
@@ -266,8 +268,18 @@ public final class CommandRunner {
         return true;
     }
 
-    private void queue(Client client, Command command, Args args, ReplyWriter reply) {
+    /// {@return false when the command must wait for memory}
+    private boolean queue(Client client, Command command, Args args, ReplyWriter reply) {
         Transaction transaction = client.transaction();
+        try {
+            if (!mayGrow(client, transaction.growthBytes(args))) {
+                return false;
+            }
+        } catch (CommandException e) {
+            transaction.dropQueue();
+            refuse(client, command, e.error(), reply);
+            return true;
+        }
         transaction.add(command, args);
         ctx.access().queued(transaction, command, args);
         if (transaction.queuedBytes()
@@ -275,17 +287,26 @@ public final class CommandRunner {
             // Queued commands are input that was not processed yet, and the same limit applies.
             TransactionCommands.discard(ctx, client);
             client.closeAfterReplies();
-            return;
-        }
-        if (transaction.memoryBytes() > ReplyWriter.SHORT_BYTES_MAX && !client.fromPrimary()) {
-            long bytesMax = reply.workBytesMax() / Transaction.copies(log.isActive());
-            if (transaction.memoryBytes() > bytesMax) {
-                transaction.dropQueue();
-                refuse(client, command, RespError.transactionTooLong(bytesMax), reply);
-                return;
-            }
+            return true;
         }
         reply.queued();
+        return true;
+    }
+
+    /// @throws CommandException if the client's transaction can never take so much more
+    private boolean mayGrow(Client client, long moreBytes) {
+        if (moreBytes == 0) {
+            return true;
+        }
+        ClientRoom room = client.link().room();
+        long bytes = client.transaction().memoryBytes() + moreBytes;
+        if (bytes > ReplyWriter.SHORT_BYTES_MAX) {
+            long bytesMax = room.workBytesMax() / Transaction.copies(log.isActive());
+            if (bytes > bytesMax) {
+                throw new CommandException(RespError.transactionTooLong(bytesMax));
+            }
+        }
+        return room.mayQueue(moreBytes);
     }
 
     private @Nullable Command find(Client client, @Nullable Command row, Args args) {
@@ -346,14 +367,16 @@ public final class CommandRunner {
         long mark = reply.mark();
         boolean dropped;
         changesAtCall = ctx.changesOfCommands();
-        // Blocked readers share their reply, so they do not wait for room.
-        reply.mayWait(command.has(Flag.READONLY) && !again, command.has(Flag.WRITE));
-        reply.beginDroppable(replyBytesMax);
+        reply.mayWait(
+                command.has(Flag.READONLY)
+                        ? Waiting.ALWAYS
+                        : command.has(Flag.WRITE) ? Waiting.WHILE_UNCHANGED : Waiting.NEVER);
+        reply.beginDroppable();
         running++;
         try {
             invoke(client, command, args, reply, again || client.unfinished() != null);
         } finally {
-            reply.mayWait(false, false);
+            reply.mayWait(Waiting.NEVER);
             dropped = reply.endDroppable(mark);
             running--;
         }
@@ -373,7 +396,7 @@ public final class CommandRunner {
     /// tried again, it passes all checks again and finds `work` in [Client#unfinished]. Allowed only if [CommandContext#mayBlock].
     public void runAgain(UnfinishedWork work) {
         ctx.client().unfinished(work);
-        waitsForRoom = true;
+        runsAgain = true;
     }
 
     /// {@return Unix time in microseconds, for TIME} It stands still in a transaction or script.
@@ -411,8 +434,8 @@ public final class CommandRunner {
             return true;
         }
         callAlone(client, command, args, reply, true);
-        if (waitsForRoom) {
-            waitsForRoom = false;
+        if (runsAgain) {
+            runsAgain = false;
             return false;
         }
         if (log.isActive()) {
@@ -513,7 +536,7 @@ public final class CommandRunner {
         } catch (ReplyWriter.NoRoom e) {
             // The deletion of expired keys that the command has found is still logged below.
             reply.rewind(mark);
-            waitsForRoom = true;
+            runsAgain = true;
         } catch (ReplyWriter.Dropped e) {
             // A read has stopped early. The caller of the whole transaction reports the lost reply.
             failure = RespError.REPLY_DROPPED;
@@ -522,7 +545,7 @@ public final class CommandRunner {
             if (inTransaction || !InternalErrors.canAnswer(client, e)) {
                 throw e;
             }
-            waitsForRoom = false;
+            runsAgain = false;
             fail(
                     client,
                     command,
@@ -544,15 +567,7 @@ public final class CommandRunner {
                 ctx.listeners().track(command, args);
             }
             timing.ended(
-                    client,
-                    command,
-                    args,
-                    alone,
-                    !waitsForRoom,
-                    startNs,
-                    reply,
-                    mark,
-                    ctx.unixMs());
+                    client, command, args, alone, !runsAgain, startNs, reply, mark, ctx.unixMs());
             if (!again && !ctx.monitors().isEmpty()) {
                 ctx.monitors().show(client, command, args, ctx.unixMs());
             }
@@ -582,7 +597,7 @@ public final class CommandRunner {
             ctx.services().stats().countError(e.error());
         }
         // An error is short, and nothing here could make it wait for room.
-        reply.mayWait(false, false);
+        reply.mayWait(Waiting.NEVER);
         reply.mayStop(false);
         reply.rewind(mark);
         reply.error(e.error());
@@ -611,7 +626,7 @@ public final class CommandRunner {
     /// Refuses a message for replicas when too many wait for the end of the running transaction or script.
     public void requireRoomForMessage() {
         CommandException.check(
-                messages.memoryBytes() < replyBytesMax || ctx.client().fromPrimary(),
+                messages.memoryBytes() < messageBytesMax || ctx.client().fromPrimary(),
                 TOO_MANY_MESSAGES);
     }
 

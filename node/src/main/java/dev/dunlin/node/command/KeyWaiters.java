@@ -5,7 +5,9 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.args.KeyName;
+import dev.dunlin.node.command.link.ClientRoom;
 import dev.dunlin.node.command.link.ClientWait;
+import dev.dunlin.node.loop.BufferMemory;
 import dev.dunlin.node.loop.Timer;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
@@ -21,6 +23,7 @@ import java.util.PriorityQueue;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -37,9 +40,6 @@ import org.jspecify.annotations.Nullable;
 public final class KeyWaiters {
     /// About what a wait takes of the Java heap for each of its keys, besides the name.
     private static final int KEY_BYTES = 420;
-
-    /// After so long without room for its reply, a client gets an error. The others of its queue wait behind it.
-    static final long ROOM_WAIT_MS_MAX = 10_000;
 
     /// What a command waits for.
     ///
@@ -99,11 +99,6 @@ public final class KeyWaiters {
         /// Whether the current try has found nothing either, so that the client goes on waiting.
         private boolean asksAgain;
 
-        /// What the reply of the last try has lacked room for; 0 if it has not.
-        private long lackedBytes;
-
-        private long lacksSinceMs;
-
         Waiter(KeyWaiters owner, Client client, QueuedCommand command, Wish wish) {
             this.owner = owner;
             this.client = client;
@@ -112,6 +107,11 @@ public final class KeyWaiters {
             this.arrival = owner.arrivals++;
             this.keys =
                     wish.keys.stream().map(name -> new KeyName(client.database(), name)).toList();
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.COMMAND;
         }
 
         @Override
@@ -146,15 +146,14 @@ public final class KeyWaiters {
     }
 
     private final Args args;
-    private ReplyWriter.Room room = (_, _, _) -> {};
-    private ReplyWriter reply = new ReplyWriter(PooledByteBufAllocator.DEFAULT, room);
+    private final ReplyWriter reply = new ReplyWriter(PooledByteBufAllocator.DEFAULT);
     private final Map<KeyName, Map<Need, SequencedSet<Waiter>>> byKey = new HashMap<>();
     private final Set<Waiter> all = new LinkedHashSet<>();
 
     /// The keys to try, each with whether only a timer has made it ready.
     private final SequencedMap<KeyName, Boolean> ready = new LinkedHashMap<>();
 
-    /// Keys with a client that has lacked room for its reply, or whose write was held. They are tried again at the next tick.
+    /// Keys whose first client waits for memory, or whose write was held. They are tried again at the next tick.
     private final Set<KeyName> postponed = new LinkedHashSet<>();
 
     private final EqualAnswers answers = new EqualAnswers();
@@ -167,11 +166,9 @@ public final class KeyWaiters {
         this.args = args;
     }
 
-    /// Sets what decides whether there is memory for the long reply of a write.
-    public void room(ReplyWriter.Room wanted, CommandRunner runner) {
-        room = wanted;
-        reply = new ReplyWriter(PooledByteBufAllocator.DEFAULT, wanted);
-        reply.unchanged(runner::hasChangedNothing);
+    /// Sets what knows whether a command that is tried again has changed nothing so far.
+    void unchanged(BooleanSupplier test) {
+        reply.unchanged(test);
     }
 
     /// {@return whether no client is waiting} Writes check this first, because then they need not copy the key.
@@ -282,7 +279,7 @@ public final class KeyWaiters {
         }
     }
 
-    /// Tries the clients again that have lacked room for their reply.
+    /// Tries the clients of postponed keys again.
     void servePostponed(CommandContext ctx, CommandRunner runner, long unixMs) {
         if (postponed.isEmpty()) {
             return;
@@ -309,8 +306,9 @@ public final class KeyWaiters {
             if (waiter.waiting) {
                 ctx.enter(waiter.client, unixMs);
                 if (!ctx.finder().holds(key, waiter.wish.kinds) && !waiter.wish.alsoWithoutKey) {
-                    waiter.lackedBytes = 0;
-                } else if ((late && isHeld(runner, waiter)) || !tryWithRoom(ctx, runner, waiter)) {
+                    waiter.client.link().room().stopWaiting();
+                } else if ((late && isHeld(runner, waiter))
+                        || !tryWithRoom(key, ctx, runner, waiter)) {
                     postponed.add(key);
                 }
             }
@@ -326,23 +324,19 @@ public final class KeyWaiters {
     }
 
     /// {@return false if the client has to wait until there is room for its reply}
-    private boolean tryWithRoom(CommandContext ctx, CommandRunner runner, Waiter waiter) {
-        boolean lacked = waiter.lackedBytes > 0;
-        boolean isLast = lacked && ctx.steadyMs() - waiter.lacksSinceMs > ROOM_WAIT_MS_MAX;
-        if (lacked && !isLast && !room.admits(waiter.lackedBytes)) {
+    private boolean tryWithRoom(
+            KeyName key, CommandContext ctx, CommandRunner runner, Waiter waiter) {
+        ClientRoom room = waiter.client.link().room();
+        if (room.isWaiting()) {
             return false;
         }
         if (retry(runner, waiter)) {
-            waiter.lackedBytes = 0;
             return true;
         }
-        if (isLast) {
-            ctx.services().stats().countError(RespError.NO_ROOM_FOR_REPLY);
-            waiter.end(out -> out.error(RespError.NO_ROOM_FOR_REPLY));
-            return true;
-        }
-        waiter.lackedBytes = reply.askedBytes();
-        waiter.lacksSinceMs = lacked ? waiter.lacksSinceMs : ctx.steadyMs();
+        room.whenFree(() -> {
+            ready.putIfAbsent(key, true);
+            serve(ctx, runner, ctx.services().exactTime().toEpochMilli());
+        });
         return false;
     }
 
@@ -351,7 +345,7 @@ public final class KeyWaiters {
         waiter.command.bindTo(args);
         waiter.asksAgain = false;
         trying = waiter;
-        reply.begin(waiter.client.resp3());
+        reply.begin(waiter.client.resp3(), waiter.client.link().room());
         try {
             if (!runner.retry(waiter.client, waiter.command.command(), args, reply)) {
                 reply.finish(ByteBuf::release);
@@ -375,6 +369,10 @@ public final class KeyWaiters {
         }
         if (!waiter.asksAgain) {
             List<ByteBuf> answer = answers.share(reply.finishToKeep(true), reply.resp3());
+            waiter.client
+                    .link()
+                    .room()
+                    .answered(answer.stream().mapToLong(BufferMemory::partBytes).sum());
             waiter.end(out -> {
                 try {
                     answer.forEach(out::shared);

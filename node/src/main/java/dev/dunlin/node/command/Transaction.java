@@ -94,6 +94,16 @@ public final class Transaction {
         return queue.memoryBytes();
     }
 
+    /// {@return by how much [#add] would raise [#memoryBytes]}
+    long growthBytes(Args args) {
+        return broken || watchedKeyChanged ? 0 : queue.growthBytes(args);
+    }
+
+    /// {@return a number that is the same for transactions of the same commands, and of about the same length}
+    public long shape() {
+        return 31L * commands.hashCode() + Integer.highestOneBit(size());
+    }
+
     /// {@return how often the queued bytes exist at the end of EXEC} They are in the queue, in the data, and maybe in the log.
     static int copies(boolean isLogged) {
         return isLogged ? 3 : 2;

@@ -39,6 +39,11 @@ public final class DirectReceive implements EpollIoHandle {
         /// {@return whether it needs the next bytes only during the call} If not, they go through the pipeline.
         boolean borrowsBytes();
 
+        /// {@return how many bytes it wants at most in the next read}
+        default int readBytesMax() {
+            return BUFFER_BYTES;
+        }
+
         /// Takes all bytes of one read. It must neither keep nor release the buffer.
         void onReceived(ByteBuf bytes);
 
@@ -114,12 +119,14 @@ public final class DirectReceive implements EpollIoHandle {
         int bytes = 0;
         try {
             int reads = 0;
+            int bytesMax;
             do {
-                bytes = socket.recvAddress(buffer.address, 0, BUFFER_BYTES);
+                bytesMax = Math.min(BUFFER_BYTES, target.readBytesMax());
+                bytes = socket.recvAddress(buffer.address, 0, bytesMax);
                 if (bytes > 0) {
                     target.onReceived(buffer.bytes.setIndex(0, bytes));
                 }
-            } while (bytes == BUFFER_BYTES && ++reads < readsMax && mayRead(target));
+            } while (bytes == bytesMax && ++reads < readsMax && mayRead(target));
         } catch (IOException | RuntimeException | Error e) {
             channel.pipeline().fireExceptionCaught(e);
         }

@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.util.UncheckedBooleanSupplier;
+import java.util.function.IntSupplier;
 
 /// Buffers for what a socket has received, also when direct memory has run out. With io_uring, an allocation that fails here would end the
 /// node.
@@ -13,6 +14,7 @@ public final class ReceiveBuffers extends AdaptiveRecvByteBufAllocator {
     private static final int REUSED_MAX = 64;
 
     private final ReusedBuffers reused;
+    private IntSupplier bytesMax = () -> Integer.MAX_VALUE;
 
     /// For buffers that grow and shrink with the traffic, and that any thread may release.
     public ReceiveBuffers() {
@@ -23,6 +25,12 @@ public final class ReceiveBuffers extends AdaptiveRecvByteBufAllocator {
     public ReceiveBuffers(int usualBytes, int bytesMax) {
         super(usualBytes, usualBytes, bytesMax);
         reused = new ReusedBuffers(usualBytes, REUSED_MAX);
+    }
+
+    /// Makes reads no longer than `limit` says at the time.
+    public ReceiveBuffers limitedTo(IntSupplier limit) {
+        bytesMax = limit;
+        return this;
     }
 
     @Override
@@ -45,11 +53,12 @@ public final class ReceiveBuffers extends AdaptiveRecvByteBufAllocator {
 
         @Override
         public ByteBuf allocate(ByteBufAllocator allocator) {
+            int bytes = Math.min(guess(), bytesMax.getAsInt());
             try {
-                return reused.take(guess(), allocator);
+                return reused.take(bytes, allocator);
             } catch (OutOfMemoryError full) {
                 BufferMemory.warnOfShortage();
-                return MappedBuffer.allocate(guess());
+                return MappedBuffer.allocate(bytes);
             }
         }
     }

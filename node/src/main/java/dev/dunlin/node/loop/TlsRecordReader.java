@@ -25,6 +25,9 @@ public final class TlsRecordReader implements DirectReceive.Receiver {
     private static final int LENGTH_AT = 3;
     private static final byte APPLICATION_DATA = 23;
 
+    /// With its header and its authentication tag.
+    private static final int RECORD_BYTES_MAX = HEADER_BYTES + (1 << 14) + 256;
+
     /// An `SslHandler` that lets records bypass it.
     public interface Handler {
         /// {@return whether the handshake is complete, and the handler holds no received bytes}
@@ -83,6 +86,11 @@ public final class TlsRecordReader implements DirectReceive.Receiver {
     @Override
     public boolean borrowsBytes() {
         return handler.isBetweenRecords() && receiver.borrowsBytes();
+    }
+
+    @Override
+    public int readBytesMax() {
+        return Math.max(RECORD_BYTES_MAX, receiver.readBytesMax());
     }
 
     @Override

@@ -75,19 +75,6 @@ public final class MemoryAccount implements AutoCloseable {
         return isKnown ? room(budget.usableBytes() - dataBytes.getAsLong()) : clientShareBytes;
     }
 
-    /// {@return whether the log, old values and other nodes leave clients three quarters of their room, as of the last tick} Then
-    /// waiting for these gains little.
-    public boolean hasMostOfItsRoom() {
-        return !isKnown || budget.unreportedBytes() >= clientRoomBytesMax() / 4 * 3;
-    }
-
-    /// {@return what clients in a room of this size may take before one is disconnected}
-    public long clientLimitBytes(long roomBytes) {
-        return borrows
-                ? roomBytes + clientExcessBytesMax()
-                : Math.min(clientShareBytes, roomBytes + clientExcessBytesMax());
-    }
-
     /// {@return how much of the reserve clients may take}
     public long clientExcessBytesMax() {
         return budget.rules().clientExcessBytesMax();
@@ -121,9 +108,10 @@ public final class MemoryAccount implements AutoCloseable {
         return isKnown && freeBytes(clientBytes) < 0;
     }
 
-    /// {@return whether memory may be borrowed now}
+    /// {@return whether the log may borrow memory now} It can go to disk instead, so it leaves a quarter of the clients' room free,
+    /// without which scripts would wait for slow readers.
     public boolean canLend() {
-        return borrows && !isExhausted();
+        return borrows && freeBytes(clientBytes) > clientRoomBytesMax() / 4;
     }
 
     private long freeBytes(long takenBytes) {

@@ -166,11 +166,6 @@ public final class MemoryBudget {
         return usableBytes;
     }
 
-    /// {@return what no node has reported as used}
-    long unreportedBytes() {
-        return usableBytes - nodeBytes.get() - clientBytes.get();
-    }
-
     /// {@return what no node uses; negative when the reserve is in use} Free space inside the pool counts as used.
     ///
     /// @param moreNodeBytes what the asking node has not reported yet

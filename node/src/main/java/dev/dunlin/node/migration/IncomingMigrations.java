@@ -14,6 +14,7 @@ import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.SlotMigrations;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;
@@ -231,7 +232,7 @@ final class IncomingMigrations {
     void poll(Client client) {
         MigrationTarget receiver = require(client);
         AckWaits.Goal goal = receiver.firstGoal(replicated());
-        client.block(() -> {});
+        client.block(ClientWait.UNTIL_ANSWERED);
         await(
                 goal,
                 POLL_MS,
@@ -326,7 +327,7 @@ final class IncomingMigrations {
     private void answerWhenReplicated(
             Client client, long msMax, Supplier<Consumer<ReplyWriter>> answer) {
         AckWaits.Goal goal = replicated();
-        client.block(() -> {});
+        client.block(ClientWait.UNTIL_ANSWERED);
         await(
                 goal,
                 msMax,

@@ -11,6 +11,7 @@ import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.command.args.NativeCopy;
+import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.command.support.ExpiryTime;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
@@ -225,7 +226,7 @@ final class IncomingSlices {
             reply.ok();
         } else {
             Client client = context.client();
-            client.block(() -> {});
+            client.block(ClientWait.UNTIL_ANSWERED);
             replication
                     .asPrimary()
                     .waitForAcks(

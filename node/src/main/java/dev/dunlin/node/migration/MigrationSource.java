@@ -17,6 +17,7 @@ import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.KeyPayload;
 import dev.dunlin.node.command.args.KeyName;
+import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.loop.Timer;
 import dev.dunlin.node.replication.DataFormat;
@@ -126,7 +127,7 @@ final class MigrationSource implements TargetLink.Listener {
     /// Blocks `client` until the migration ends.
     void requestedBy(Client client) {
         requester = client;
-        client.block(() -> {});
+        client.block(ClientWait.UNTIL_ANSWERED);
     }
 
     /// Ends the migration if its target has lost interest in it.

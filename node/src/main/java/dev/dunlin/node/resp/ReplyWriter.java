@@ -10,6 +10,7 @@ import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.formats.number.ScoreText;
 import dev.dunlin.node.loop.BufferMemory;
 import dev.dunlin.node.loop.ReusedBuffers;
+import dev.dunlin.node.pressure.PressureRules;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayList;
@@ -46,7 +47,7 @@ public final class ReplyWriter {
     private static final int SHORTCUT_BYTES_MIN = 16 * 1024;
 
     /// Up to this size, a reply does not wait for slow readers.
-    public static final int SHORT_BYTES_MAX = 64 * 1024;
+    public static final int SHORT_BYTES_MAX = PressureRules.SHORT_BYTES_MAX;
 
     /// About what a short number takes in a reply, or what RESP adds to a string. For [#requireRoom].
     public static final int ELEMENT_BYTES = 8;
@@ -63,6 +64,17 @@ public final class ReplyWriter {
     private static final long OK = '+' | 'O' << 8 | 'K' << 16 | (long) CRLF << 24;
     private static final int OK_BYTES = 5;
 
+    private static final Room UNLIMITED = (_, _, _) -> {};
+
+    /// When a reply may be interrupted by [NoRoom]. Only a command that has changed nothing can be run again.
+    public enum Waiting {
+        NEVER,
+        /// For a read.
+        ALWAYS,
+        /// For a write, whose long reply can wait until its first change.
+        WHILE_UNCHANGED
+    }
+
     /// Decides whether there is memory for long replies.
     @FunctionalInterface
     public interface Room {
@@ -73,13 +85,8 @@ public final class ReplyWriter {
         /// @throws NoRoom when they have to wait until there is room
         void require(long takenBytes, long moreBytes, long ownBytes);
 
-        /// {@return whether replies that cannot wait may grow beyond what [#beginDroppable] allows}
-        default boolean lends(long takenBytes, long moreBytes) {
-            return false;
-        }
-
-        /// {@return whether a reply of so many bytes is worth another try}
-        default boolean admits(long bytes) {
+        /// {@return whether a long reply that cannot wait may grow} If not, it is dropped. The arguments are those of [#require].
+        default boolean keeps(long takenBytes, long moreBytes, long ownBytes) {
             return true;
         }
 
@@ -122,7 +129,7 @@ public final class ReplyWriter {
 
     private final ByteBufAllocator allocator;
     private final ReusedBuffers firstBuffers;
-    private final Room room;
+    private Room room = UNLIMITED;
     private Shortcut shortcut = (_, _, _, _) -> 0;
     private long sentBytes;
 
@@ -145,16 +152,12 @@ public final class ReplyWriter {
     /// The part of that which earlier commands have taken.
     private long earlierBytes;
 
-    /// What the reply that has last asked the [Room] would have taken.
-    private long askedBytes;
-
-    private boolean mayWait;
-    private boolean mayWaitIfUnchanged;
+    private Waiting waiting = Waiting.NEVER;
     private BooleanSupplier unchanged = () -> false;
     private boolean mayStop;
 
-    /// From how many bytes a reply is dropped; 0 when it never is.
-    private long droppedFromBytes;
+    /// Whether a reply for which there is no memory is dropped.
+    private boolean droppable;
 
     /// Whether a reply is being written to a buffer that is overwritten repeatedly, because there
     /// was no room for it.
@@ -162,16 +165,9 @@ public final class ReplyWriter {
 
     private long errors;
 
-    /// For replies that are short, or that are discarded.
-    public ReplyWriter(ByteBufAllocator allocator) {
-        this(allocator, (_, _, _) -> {});
-    }
-
     /// @param allocator if it has no pool, no buffer is reused here either
-    /// @param room asked before replies outgrow their first buffer, if [#mayWait]
-    public ReplyWriter(ByteBufAllocator allocator, Room room) {
+    public ReplyWriter(ByteBufAllocator allocator) {
         this.allocator = allocator;
-        this.room = room;
         this.firstBuffers =
                 new ReusedBuffers(
                         FIRST_BUFFER_BYTES,
@@ -188,20 +184,18 @@ public final class ReplyWriter {
         unchanged = test;
     }
 
-    /// Sets whether the following replies may be interrupted by [NoRoom]. Only a command that has changed nothing can be run again.
-    ///
-    /// @param always for a read
-    /// @param ifUnchanged for a write, whose long reply can wait until its first change
-    public void mayWait(boolean always, boolean ifUnchanged) {
-        mayWait = always;
-        mayWaitIfUnchanged = ifUnchanged;
+    /// Sets whether the following replies may be interrupted by [NoRoom].
+    public void mayWait(Waiting when) {
+        waiting = when;
     }
 
     /// For a write that replies after its first change. Called before that change.
     ///
     /// @throws NoRoom when a reply of about so many bytes has to wait
     public void requireRoom(long bytes) {
-        if (mayWaitIfUnchanged && bytes > SHORT_BYTES_MAX && unchanged.getAsBoolean()) {
+        if (waiting == Waiting.WHILE_UNCHANGED
+                && bytes > SHORT_BYTES_MAX
+                && unchanged.getAsBoolean()) {
             ask(bytes, takenBytes - earlierBytes + bytes);
         }
     }
@@ -221,18 +215,12 @@ public final class ReplyWriter {
     }
 
     private void ask(long moreBytes, long ownBytes) {
-        askedBytes = ownBytes;
         room.require(takenBytes, moreBytes, ownBytes);
-    }
-
-    /// {@return what the reply needs at least, after [NoRoom]}
-    public long askedBytes() {
-        return askedBytes;
     }
 
     /// {@return whether memory is so short that even a usual write should call [#requireRoom]}
     public boolean isRoomShort() {
-        return mayWaitIfUnchanged && room.isShort();
+        return waiting == Waiting.WHILE_UNCHANGED && room.isShort();
     }
 
     /// Sets whether the following reply may be interrupted by [Dropped]. A read can ask for terabytes, which would take hours to drop.
@@ -242,16 +230,14 @@ public final class ReplyWriter {
 
     /// From now on, a reply for which there is no memory is dropped. So a command that has changed something always runs
     /// to its end.
-    ///
-    /// @param bytesMax the most that the replies to one client may take, unless the [Room] lends more
-    public void beginDroppable(long bytesMax) {
-        droppedFromBytes = bytesMax;
+    public void beginDroppable() {
+        droppable = true;
         earlierBytes = takenBytes;
     }
 
     /// {@return whether there was no memory for the reply since [#beginDroppable]} Then all that was written since `mark` is gone.
     public boolean endDroppable(long mark) {
-        droppedFromBytes = 0;
+        droppable = false;
         if (!dropping) {
             return false;
         }
@@ -265,10 +251,18 @@ public final class ReplyWriter {
         return dropping;
     }
 
-    /// Starts replies to one client.
+    /// Starts replies that are short, or that are discarded.
     public void begin(boolean resp3Client) {
+        begin(resp3Client, UNLIMITED);
+    }
+
+    /// Starts replies to one client.
+    ///
+    /// @param clientRoom asked before they outgrow their first buffer
+    public void begin(boolean resp3Client, Room clientRoom) {
         resp3 = resp3Client;
-        mayWait(false, false);
+        room = clientRoom;
+        waiting = Waiting.NEVER;
     }
 
     /// Switches the protocol between two replies to the same client, as HELLO and RESET do.
@@ -724,12 +718,14 @@ public final class ReplyWriter {
                                 LONG_BUFFER_BYTES);
         int nextBytes = (int) Math.max(usualBytes, bytes);
         long ownBytes = takenBytes - earlierBytes + nextBytes;
-        if (mayWait
+        if (waiting == Waiting.ALWAYS
                 ? takenBytes + nextBytes > FIRST_BUFFER_BYTES
-                : mayWaitIfUnchanged && ownBytes > SHORT_BYTES_MAX && unchanged.getAsBoolean()) {
+                : waiting == Waiting.WHILE_UNCHANGED
+                        && ownBytes > SHORT_BYTES_MAX
+                        && unchanged.getAsBoolean()) {
             ask(nextBytes, ownBytes);
         }
-        ByteBuf next = allocate(nextBytes);
+        ByteBuf next = allocate(nextBytes, ownBytes);
         takenBytes += next.capacity();
         putAway(full);
         current = next;
@@ -738,12 +734,12 @@ public final class ReplyWriter {
         limit = start + nextBytes;
     }
 
-    private ByteBuf allocate(int bytes) {
-        if (droppedFromBytes == 0) {
+    private ByteBuf allocate(int bytes, long ownBytes) {
+        if (!droppable) {
             return firstBuffers.take(bytes, allocator);
         }
         try {
-            return takenBytes + bytes < droppedFromBytes || room.lends(takenBytes, bytes)
+            return ownBytes <= SHORT_BYTES_MAX || room.keeps(takenBytes, bytes, ownBytes)
                     ? firstBuffers.take(bytes, allocator)
                     : drop();
         } catch (OutOfMemoryError full) {

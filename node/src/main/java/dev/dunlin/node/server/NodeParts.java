@@ -640,7 +640,7 @@ final class NodeParts {
                 newArgs(),
                 stats,
                 hotSettings,
-                new ReplyWriter(PooledByteBufAllocator.DEFAULT, backPressure),
+                new ReplyWriter(PooledByteBufAllocator.DEFAULT),
                 heldClients,
                 replies,
                 barrier,

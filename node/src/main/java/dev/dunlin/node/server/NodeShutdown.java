@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import dev.dunlin.node.cluster.ShutdownFailover;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Shutdown;
+import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
@@ -399,7 +400,7 @@ final class NodeShutdown implements Shutdown {
         List<Client> all = List.copyOf(waiting);
         waiting.clear();
         for (Client client : all) {
-            client.unblock();
+            client.unblock(ClientWait.Kind.COMMAND);
             client.link().send(reply -> reply.error(NOT_POSSIBLE));
         }
         // Not in the middle of the batch that contains SHUTDOWN ABORT.

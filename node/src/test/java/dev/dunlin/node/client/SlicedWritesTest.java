@@ -18,7 +18,7 @@ class SlicedWritesTest {
 
     @Test
     void givenAClientThatReadsNothing_whenItIsClosed_thenItsOneSliceAndTheMessageAreFree() {
-        var room = new ReplyRoomRules(8 << 20);
+        var room = new SliceRules(8 << 20);
         int sliceBytes = room.sliceBytes();
         var slices = new SlicedWrites(room);
         var channel = new EmbeddedChannel(new FullSocket(), slices);

@@ -317,9 +317,9 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
         var args = new Args(keyspace.index(), cluster);
         long internalErrors = stats.internalErrors;
         int request = buffers.request(words, args);
-        var reply = new ReplyWriter(replyMemory, room);
+        var reply = new ReplyWriter(replyMemory);
         reply.unchanged(runner::hasChangedNothing);
-        reply.begin(client.resp3());
+        reply.begin(client.resp3(), room);
         try {
             runner.run(client, null, args, nowMs, reply);
         } catch (Throwable failure) {
@@ -333,7 +333,7 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
         if (wait != null) {
             // There is no other client that could end the wait, so it times out at once.
             wait.cancel();
-            client.unblock();
+            client.unblock(ClientWait.Kind.COMMAND);
             Objects.requireNonNull(wait.timedOut()).accept(reply);
         }
         buffers.free(request);

@@ -62,27 +62,6 @@ class KeyWaitersTest {
     }
 
     @Test
-    void givenNoRoomForAReply_whenTheWaitForItEnds_thenTheClientIsRefusedAndTheElementStays() {
-        KeyWaiters waiters = node.context.listeners().blockedKeys();
-        waiters.room(
-                (_, _, _) -> {
-                    throw new ReplyWriter.NoRoom();
-                },
-                node.runner);
-        block("any", "BLPOP jobs 0");
-        node.call(node.client(), "RPUSH", "jobs", "x".repeat(2 * ReplyWriter.SHORT_BYTES_MAX));
-        node.nowMs += KeyWaiters.ROOM_WAIT_MS_MAX;
-        node.runner.checkBlocked(node.nowMs);
-        assertThat(waiters.keys()).isEqualTo(1);
-
-        node.nowMs++;
-        node.runner.checkBlocked(node.nowMs);
-
-        assertThat(waiters.keys()).isZero();
-        assertThat(node.call(node.client(), "LLEN", "jobs").integer()).isEqualTo(1);
-    }
-
-    @Test
     void givenSeveralQueuesOfAKey_whenItChanges_thenClientsAreServedInTheOrderOfArrival() {
         for (int i = 0; i < 6; i++) {
             block("queue" + i % 3, "BLMOVE jobs taken" + i + " LEFT LEFT 0");

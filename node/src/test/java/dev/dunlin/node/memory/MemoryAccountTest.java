@@ -108,7 +108,6 @@ class MemoryAccountTest {
     void givenASizeThatTheUserChose_whenDataGrows_thenClientsHaveTheirShareAsFarAsItIsFree() {
         var capped = new MemoryAccount(budget(POD, false), 500 * MIB, data::get);
         assertThat(capped.clientRoomBytes(0)).isEqualTo(500 * MIB);
-        assertThat(capped.clientLimitBytes(500 * MIB)).isEqualTo(500 * MIB);
         assertThat(capped.canLend()).isFalse();
 
         data.set(1228 * MIB);

@@ -114,6 +114,11 @@ final class SetSlotCommand {
 
     private record Waiting(Replication replication, AckWaits.Wait handle) implements ClientWait {
         @Override
+        public Kind kind() {
+            return Kind.COMMAND;
+        }
+
+        @Override
         public void cancel() {
             replication.asPrimary().cancelWait(handle);
         }

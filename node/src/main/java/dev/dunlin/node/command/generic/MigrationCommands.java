@@ -20,6 +20,7 @@ import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.args.Secrets;
+import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.command.support.ExpiryTime;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
@@ -45,15 +46,47 @@ public final class MigrationCommands {
 
     /// {@return the family's rows, fresh for each node because a row counts its calls}
     // spotless:off
-    public static List<Command> table() { return List.of(
-        //       name              arity  keys                                  handler                       category              flags
-        command("dump",              2,   KeySpec.first("RO", "access"),        MigrationCommands::dump,      "keyspace",           READONLY),
-        command("restore",          -4,   KeySpec.first("OW", "update"),        MigrationCommands::restore,   "keyspace dangerous", WRITE, DENYOOM)
-                .askingOnlyIf(args -> sliceStep(args) == SliceStep.PROBE),
-        command("restore-asking",   -4,   KeySpec.first("OW", "update"),        MigrationCommands::restore,   "keyspace dangerous", WRITE, DENYOOM, ASKING),
-        command("migrate",          -6,   MigrateRequest.KEYS,                  MigrationCommands::migrate,   "keyspace dangerous", WRITE, Flag.MOVABLEKEYS)
-                                         .findingKeysBy(MigrateRequest::forEachKey)
-                                         .hiding(Secrets.after("auth", 1, 6).and(Secrets.after("auth2", 2, 6)))); }
+    public static List<Command> table() {
+        return List.of(
+                //       name              arity  keys                                  handler
+                //                  category              flags
+                command(
+                        "dump",
+                        2,
+                        KeySpec.first("RO", "access"),
+                        MigrationCommands::dump,
+                        "keyspace",
+                        READONLY),
+                command(
+                                "restore",
+                                -4,
+                                KeySpec.first("OW", "update"),
+                                MigrationCommands::restore,
+                                "keyspace dangerous",
+                                WRITE,
+                                DENYOOM)
+                        .askingOnlyIf(args -> sliceStep(args) == SliceStep.PROBE),
+                command(
+                        "restore-asking",
+                        -4,
+                        KeySpec.first("OW", "update"),
+                        MigrationCommands::restore,
+                        "keyspace dangerous",
+                        WRITE,
+                        DENYOOM,
+                        ASKING),
+                command(
+                                "migrate",
+                                -6,
+                                MigrateRequest.KEYS,
+                                MigrationCommands::migrate,
+                                "keyspace dangerous",
+                                WRITE,
+                                Flag.MOVABLEKEYS)
+                        .findingKeysBy(MigrateRequest::forEachKey)
+                        .hiding(Secrets.after("auth", 1, 6).and(Secrets.after("auth2", 2, 6))));
+    }
+
     // spotless:on
 
     private static void dump(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -201,6 +234,6 @@ public final class MigrationCommands {
                 .send(ctx, request, answer -> client.link().endWait(answer::write));
         // There is nothing to cancel if the client disconnects: the keys are in transit, and no
         // command may change them until it is known whether they have arrived.
-        client.block(() -> {});
+        client.block(ClientWait.UNTIL_ANSWERED);
     }
 }

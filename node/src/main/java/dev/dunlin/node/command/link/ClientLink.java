@@ -47,6 +47,9 @@ public interface ClientLink extends Subscriber.Outlet {
     /// @param onSent called when the socket has taken them
     void stream(ByteBuf bytes, Runnable onSent);
 
+    /// {@return what gives the client memory}
+    ClientRoom room();
+
     /// Runs the commands that came in while the client was blocked.
     void resume();
 

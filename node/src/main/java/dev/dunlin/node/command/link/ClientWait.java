@@ -5,10 +5,46 @@ import dev.dunlin.node.resp.ReplyWriter;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The wait of a client that is blocked in a command.
+/// Why none of a client's further commands may run.
 ///
 /// Thread: called on the node's loop.
 public interface ClientWait {
+    /// The wait of a command that has nothing to cancel when its client disconnects.
+    ClientWait UNTIL_ANSWERED = of(Kind.COMMAND, () -> {});
+
+    enum Kind {
+        /// Its command has begun, and gets its reply through [ClientLink#endWait].
+        COMMAND,
+        /// That reply exists, and is queued after the running batch.
+        ANSWERED,
+        /// Its next command has not begun, because of a pause, a migration or the lease.
+        HELD,
+        /// Its next command has not begun, because it waits for memory.
+        MEMORY;
+
+        /// {@return whether a client that has a wait of this kind may get one of another} A command that has not begun cannot
+        /// block, and a client that waits has no next command yet.
+        public boolean mayBecome(Kind next) {
+            return next == ANSWERED || (next == COMMAND && (this == COMMAND || this == ANSWERED));
+        }
+    }
+
+    static ClientWait of(Kind kind, Runnable onCancel) {
+        return new ClientWait() {
+            @Override
+            public Kind kind() {
+                return kind;
+            }
+
+            @Override
+            public void cancel() {
+                onCancel.run();
+            }
+        };
+    }
+
+    Kind kind();
+
     /// Forgets the client, because it has disconnected or something else has unblocked it.
     void cancel();
 

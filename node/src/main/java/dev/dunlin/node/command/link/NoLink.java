@@ -51,6 +51,11 @@ public class NoLink implements ClientLink {
     }
 
     @Override
+    public ClientRoom room() {
+        return ClientRoom.UNLIMITED;
+    }
+
+    @Override
     public void resume() {}
 
     @Override

@@ -41,10 +41,7 @@ public final class CommandQueue {
     /// @return bytes of its arguments
     public long add(int tag, Args args) {
         int count = args.count();
-        long bytes = 0;
-        for (int i = 0; i < count; i++) {
-            bytes += args.bytes(i);
-        }
+        long bytes = argumentBytes(args);
         long lengths = begin(tag, count, bytes);
         long at = lengths + (long) Integer.BYTES * count;
         for (int i = 0; i < count; i++) {
@@ -55,7 +52,31 @@ public final class CommandQueue {
         return bytes;
     }
 
-    /// Same, for a command in the Java heap.
+    private static long argumentBytes(Args args) {
+        long bytes = 0;
+        for (int i = 0; i < args.count(); i++) {
+            bytes += args.bytes(i);
+        }
+        return bytes;
+    }
+
+    /// {@return the memory that [#add(int, Args)] would allocate}
+    public long growthBytes(Args args) {
+        return newChunkBytes(commandBytes(args.count(), argumentBytes(args)));
+    }
+
+    private static int commandBytes(int count, long argumentBytes) {
+        return Math.toIntExact(Integer.BYTES * (2L + count) + argumentBytes);
+    }
+
+    /// {@return 0 if the last chunk has room for so many bytes}
+    private int newChunkBytes(int bytes) {
+        return chunks.isEmpty() || chunks.getLast().writableBytes() < bytes
+                ? Math.max(bytes, Math.clamp(memoryBytes, FIRST_CHUNK_BYTES, CHUNK_BYTES_MAX))
+                : 0;
+    }
+
+    /// Same as [#add(int, Args)], for a command in the Java heap.
     public void add(int tag, byte[][] words) {
         long bytes = 0;
         for (byte[] word : words) {
@@ -72,10 +93,9 @@ public final class CommandQueue {
 
     /// {@return the address for the lengths of a new command}
     private long begin(int tag, int count, long argumentBytes) {
-        int bytes = Math.toIntExact(Integer.BYTES * (2L + count) + argumentBytes);
-        if (chunks.isEmpty() || chunks.getLast().writableBytes() < bytes) {
-            int capacity =
-                    Math.max(bytes, Math.clamp(memoryBytes, FIRST_CHUNK_BYTES, CHUNK_BYTES_MAX));
+        int bytes = commandBytes(count, argumentBytes);
+        int capacity = newChunkBytes(bytes);
+        if (capacity > 0) {
             chunks.add(
                     capacity < CHUNK_BYTES_MAX
                             ? PooledByteBufAllocator.DEFAULT.directBuffer(capacity, capacity)

@@ -57,6 +57,18 @@ final class ScriptCalls {
     private final long replyBytesMax =
             Math.min(Math.min(bufferBytesMax, Integer.MAX_VALUE), 2 * HeapBudget.maxBytes());
 
+    private final ReplyWriter.Room room =
+            new ReplyWriter.Room() {
+                // A script cannot wait.
+                @Override
+                public void require(long takenBytes, long moreBytes, long ownBytes) {}
+
+                @Override
+                public boolean keeps(long takenBytes, long moreBytes, long ownBytes) {
+                    return takenBytes + moreBytes < replyBytesMax;
+                }
+            };
+
     private long firstLogOffset;
     private final CommandContext ctx;
     private final Client client;
@@ -92,7 +104,7 @@ final class ScriptCalls {
         state = newState;
         argumentsKept = false;
         // One byte, so that the writer keeps its buffer from one command to the next.
-        reply.begin(false);
+        reply.begin(false, room);
         reply.raw(new byte[1]);
     }
 
@@ -206,7 +218,7 @@ final class ScriptCalls {
         }
         long mark = reply.mark();
         boolean dropped;
-        reply.beginDroppable(replyBytesMax);
+        reply.beginDroppable();
         try {
             runner.callInside(client, command, args, reply);
         } finally {

@@ -20,6 +20,7 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.docs.HelpText;
+import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -51,19 +52,97 @@ public final class SentinelCommands {
     /// {@return the family's rows, fresh for each node because a row counts its calls}
     // spotless:off
     public static List<Command> table() {
-        return List.of(container("sentinel", -2, "", List.of(
-            //       name                               arity  handler                       category  flags
-            command("sentinel|ckquorum",                 3,    SentinelCommands::checkQuorum, "",      NOSCRIPT, LOADING, STALE),
-            command("sentinel|failover",                 3,    SentinelCommands::failover,    "",      ADMIN, NOSCRIPT, NO_MULTI, STALE, PLAIN_ARGS),
-            command("sentinel|get-master-addr-by-name",  3,    SentinelCommands::address,     "",      NOSCRIPT, LOADING, STALE),
-            command("sentinel|help",                     2,    SentinelCommands::help,        "",      LOADING, STALE),
-            command("sentinel|master",                   3,    SentinelCommands::primary,     "",      NOSCRIPT, LOADING, STALE),
-            command("sentinel|masters",                  2,    SentinelCommands::primaries,   "",      NOSCRIPT, LOADING, STALE),
-            command("sentinel|myid",                     2,    SentinelCommands::myId,        "",      NOSCRIPT, LOADING, STALE),
-            command("sentinel|replicas",                 3,    SentinelCommands::replicas,    "",      NOSCRIPT, LOADING, STALE),
-            command("sentinel|sentinels",                3,    SentinelCommands::sentinels,   "",      NOSCRIPT, LOADING, STALE),
-            command("sentinel|slaves",                   3,    SentinelCommands::replicas,    "",      NOSCRIPT, LOADING, STALE))));
+        return List.of(
+                container(
+                        "sentinel",
+                        -2,
+                        "",
+                        List.of(
+                                //       name                               arity  handler
+                                //             category  flags
+                                command(
+                                        "sentinel|ckquorum",
+                                        3,
+                                        SentinelCommands::checkQuorum,
+                                        "",
+                                        NOSCRIPT,
+                                        LOADING,
+                                        STALE),
+                                command(
+                                        "sentinel|failover",
+                                        3,
+                                        SentinelCommands::failover,
+                                        "",
+                                        ADMIN,
+                                        NOSCRIPT,
+                                        NO_MULTI,
+                                        STALE,
+                                        PLAIN_ARGS),
+                                command(
+                                        "sentinel|get-master-addr-by-name",
+                                        3,
+                                        SentinelCommands::address,
+                                        "",
+                                        NOSCRIPT,
+                                        LOADING,
+                                        STALE),
+                                command(
+                                        "sentinel|help",
+                                        2,
+                                        SentinelCommands::help,
+                                        "",
+                                        LOADING,
+                                        STALE),
+                                command(
+                                        "sentinel|master",
+                                        3,
+                                        SentinelCommands::primary,
+                                        "",
+                                        NOSCRIPT,
+                                        LOADING,
+                                        STALE),
+                                command(
+                                        "sentinel|masters",
+                                        2,
+                                        SentinelCommands::primaries,
+                                        "",
+                                        NOSCRIPT,
+                                        LOADING,
+                                        STALE),
+                                command(
+                                        "sentinel|myid",
+                                        2,
+                                        SentinelCommands::myId,
+                                        "",
+                                        NOSCRIPT,
+                                        LOADING,
+                                        STALE),
+                                command(
+                                        "sentinel|replicas",
+                                        3,
+                                        SentinelCommands::replicas,
+                                        "",
+                                        NOSCRIPT,
+                                        LOADING,
+                                        STALE),
+                                command(
+                                        "sentinel|sentinels",
+                                        3,
+                                        SentinelCommands::sentinels,
+                                        "",
+                                        NOSCRIPT,
+                                        LOADING,
+                                        STALE),
+                                command(
+                                        "sentinel|slaves",
+                                        3,
+                                        SentinelCommands::replicas,
+                                        "",
+                                        NOSCRIPT,
+                                        LOADING,
+                                        STALE))));
     }
+
     // spotless:on
 
     /// {@return the shard as the client sees it; null until the node has joined its cluster}
@@ -195,7 +274,7 @@ public final class SentinelCommands {
             answer(result instanceof CommandResult.Refused(String text) ? text : null, reply);
         } else {
             CommandException.check(ctx.mayBlock(), NO_REPLICA);
-            client.block(() -> {});
+            client.block(ClientWait.UNTIL_ANSWERED);
             ctx.services()
                     .sentinel()
                     .askToTakeOver(

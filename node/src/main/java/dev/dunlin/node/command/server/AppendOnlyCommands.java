@@ -12,6 +12,7 @@ import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.List;
@@ -32,9 +33,19 @@ public final class AppendOnlyCommands {
 
     /// {@return the family's rows, fresh for each node because a row counts its calls}
     // spotless:off
-    public static List<Command> table() { return List.of(
-        //       name            arity  handler                      category  flags
-        command("bgrewriteaof",    1,   AppendOnlyCommands::rewrite, "",       ADMIN, NOSCRIPT, NO_ASYNC_LOADING)); }
+    public static List<Command> table() {
+        return List.of(
+                //       name            arity  handler                      category  flags
+                command(
+                        "bgrewriteaof",
+                        1,
+                        AppendOnlyCommands::rewrite,
+                        "",
+                        ADMIN,
+                        NOSCRIPT,
+                        NO_ASYNC_LOADING));
+    }
+
     // spotless:on
 
     private static void rewrite(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -48,7 +59,7 @@ public final class AppendOnlyCommands {
     /// DEBUG LOADAOF. The client waits; all others get the error that the node is loading.
     static void reload(CommandContext ctx) {
         Client client = ctx.client();
-        client.block(() -> {});
+        client.block(ClientWait.UNTIL_ANSWERED);
         ctx.services()
                 .appendOnly()
                 .reload(problem -> {

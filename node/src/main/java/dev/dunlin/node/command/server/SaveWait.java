@@ -24,6 +24,11 @@ final class SaveWait implements ClientWait, Consumer<Boolean> {
     }
 
     @Override
+    public Kind kind() {
+        return Kind.COMMAND;
+    }
+
+    @Override
     public void cancel() {
         cancelled = true;
     }

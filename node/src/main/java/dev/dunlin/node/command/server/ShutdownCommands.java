@@ -17,6 +17,7 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.Shutdown;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.HashSet;
@@ -42,9 +43,23 @@ public final class ShutdownCommands {
 
     /// {@return the family's rows, fresh for each node because a row counts its calls}
     // spotless:off
-    public static List<Command> table() { return List.of(
-        //       name        arity  handler                     category  flags
-        command("shutdown",   -1,   ShutdownCommands::shutdown, "",       ADMIN, NOSCRIPT, LOADING, STALE, NO_MULTI, ALLOW_BUSY, PLAIN_ARGS)); }
+    public static List<Command> table() {
+        return List.of(
+                //       name        arity  handler                     category  flags
+                command(
+                        "shutdown",
+                        -1,
+                        ShutdownCommands::shutdown,
+                        "",
+                        ADMIN,
+                        NOSCRIPT,
+                        LOADING,
+                        STALE,
+                        NO_MULTI,
+                        ALLOW_BUSY,
+                        PLAIN_ARGS));
+    }
+
     // spotless:on
 
     private static void shutdown(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -79,7 +94,7 @@ public final class ShutdownCommands {
             throw new CommandException(busy);
         }
         Client client = ctx.client();
-        client.block(() -> shutdown.forget(client));
+        client.block(ClientWait.of(ClientWait.Kind.COMMAND, () -> shutdown.forget(client)));
         if (busy != null) {
             shutdown.beginAfterScript(client, Shutdown.Manner.of(words));
         } else {

@@ -20,6 +20,11 @@ public final class DiskWait implements ClientWait {
     }
 
     @Override
+    public Kind kind() {
+        return Kind.COMMAND;
+    }
+
+    @Override
     public void cancel() {
         cancelled = true;
     }

@@ -84,6 +84,11 @@ final class LongSearch implements ClientWait {
     }
 
     @Override
+    public Kind kind() {
+        return Kind.COMMAND;
+    }
+
+    @Override
     public void cancel() {
         cancelled = true;
         charge(0);

@@ -3,7 +3,9 @@ package dev.dunlin.node.server.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.RawConnection;
+import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.node.server.TestShard;
 import dev.dunlin.testkit.Needs;
 import java.nio.file.Path;
@@ -25,6 +27,20 @@ class HalfClosedClientsTest {
         for (int i = 0; i < 20; i++) {
             try (var client = new RawConnection(shard.primaryPorts.get(2))) {
                 assertThat(client.send("PING\r\n").rest()).isEqualTo("+PONG\r\n");
+            }
+        }
+    }
+
+    /// The end of the input must arrive in the same turn as the script, which takes some tries.
+    @Test
+    void givenAScript_whenTheInputEndsRightAfterIt_thenItAndLaterRequestsAreAnswered()
+            throws Exception {
+        try (Node node = TestNodes.start(dir)) {
+            for (int i = 1; i <= 200; i++) {
+                try (var client = new RawConnection(node.port())) {
+                    assertThat(client.send("EVAL \"return 0\" 0\r\nINCR n\r\n").rest())
+                            .isEqualTo(":0\r\n:" + i + "\r\n");
+                }
             }
         }
     }

@@ -201,19 +201,6 @@ class FullNodeTest {
         }
     }
 
-    /// Twelve clients send a long request each, but not its last byte. There is room for two.
-    private static void sendAlmostAll(ServerProcess node, List<RawConnection> senders) {
-        for (int i = 0; i < 12; i++) {
-            var sender = new RawConnection(node.port());
-            senders.add(sender);
-            try {
-                sender.send(LONG_HEAD).send(LONG_VALUE);
-            } catch (UncheckedIOException dropped) {
-                // Another one took as much, and came earlier.
-            }
-        }
-    }
-
     @Test
     void givenLongRequestsThatNeverEnd_whenAnotherWaitsForTheirRoom_thenOnlyTheirClientsAreDropped()
             throws Exception {
@@ -235,24 +222,41 @@ class FullNodeTest {
         }
     }
 
+    /// There is room for two of the twelve.
     @Test
-    void givenLongRequests_whenASlowScriptHoldsThemUp_thenTheyDoNotTakeAllMemory()
+    void givenLongRequests_whenASlowScriptHoldsThemUp_thenTheyWaitAndAreServedAfterIt()
             throws Exception {
-        List<RawConnection> senders = new ArrayList<>();
         try (var node = start("--busy-reply-threshold", "10");
                 var slow = new RawConnection(node.port());
-                var c = new RawConnection(node.port())) {
+                var c = new RawConnection(node.port());
+                var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             slow.send("EVAL \"while true do end\" 0\r\n");
             Await.until("it is busy", () -> c.call("PING").startsWith("-BUSY"));
-            sendAlmostAll(node, senders);
+            var begun = new CountDownLatch(12);
+            List<Future<String>> replies = new ArrayList<>();
+            for (int i = 0; i < 12; i++) {
+                replies.add(
+                        threads.submit(() -> {
+                            try (var sender = new RawConnection(node.port())) {
+                                sender.call("PING");
+                                sender.send(LONG_HEAD);
+                                begun.countDown();
+                                return sender.send(LONG_VALUE).send("z\r\n").reply();
+                            }
+                        }));
+            }
+            begun.await();
+            // Each reply takes a turn, in which the node could read 256 KiB of each request.
+            for (int i = 0; i < 30; i++) {
+                c.call("PING");
+            }
             assertThat(c.call("SCRIPT", "KILL")).isEqualTo("+OK");
             assertThat(slow.reply()).startsWith("-ERR Script killed");
 
-            assertThat(c.call("SET", "k", "1")).isEqualTo("+OK");
-            assertThat(Integer.parseInt(node.info("evicted_clients"))).isGreaterThanOrEqualTo(9);
-            assertThat(node.log()).doesNotContain("OutOfMemoryError");
-        } finally {
-            senders.forEach(RawConnection::close);
+            for (Future<String> reply : replies) {
+                assertThat(reply.get()).isEqualTo("+OK");
+            }
+            assertThat(node.log()).doesNotContain("OutOfMemoryError", "client evicted");
         }
     }
 

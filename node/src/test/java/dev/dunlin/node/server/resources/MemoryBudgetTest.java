@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A node with a known memory limit. Data and buffers have 184 MiB together. Without borrowing, clients would have 16.
 @SystemTest
@@ -221,6 +222,99 @@ class MemoryBudgetTest {
         List<RawConnection> senders = sendFromEach(30, "");
 
         assertThat(each(senders, sender -> sender.send(request).reply())).containsOnly("+OK");
+    }
+
+    /// Their first reads alone would take more than the room.
+    @Test
+    void givenHundredsOfUploadsToAFullNode_whenAllAreSentAtOnce_thenEachIsServed() {
+        leaveRoom(24 * MIB);
+        byte[] request = RespClient.request("SET", "k", "u".repeat(400_000)).getBytes(ISO_8859_1);
+
+        assertThat(each(sendFromEach(500, ""), sender -> sender.send(request).reply()))
+                .containsOnly("+OK");
+    }
+
+    private void leaveRoom(long bytes) {
+        for (int i = 0; number("clients_memory_room") > bytes + 16 * MIB; i++) {
+            long roomBytes = number("clients_memory_room");
+            setLong("filler" + i, (int) Math.min(64 * MIB, roomBytes - bytes));
+            Await.until("the room has shrunk", () -> number("clients_memory_room") < roomBytes);
+        }
+    }
+
+    /// The jobs stay in the data, and the replies take several times the room.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void givenScriptsOrTransactionsThatClaimJobs_whenRepliesAreReadLate_thenEachJobArrives(
+            boolean script) {
+        int workers = 16;
+        int jobs = 60;
+        RawConnection producer = connect();
+        for (int i = 0; i < workers * jobs; i++) {
+            producer.call("RPUSH", "waiting", "job" + i + ELEMENT);
+        }
+        leaveRoom(24 * MIB);
+        String claim =
+                script
+                        ? RespClient.request(
+                                "EVAL",
+                                "local t = {} for i = 1, ARGV[1] do t[i] = redis.call('lmove', KEYS[1], KEYS[2], 'left', 'right') end return t",
+                                "2",
+                                "waiting",
+                                "active",
+                                Integer.toString(jobs))
+                        : "MULTI\r\n"
+                                + "LMOVE waiting active LEFT RIGHT\r\n".repeat(jobs)
+                                + "EXEC\r\n";
+
+        List<RawConnection> claimers = sendFromEach(workers, claim);
+        awaitWaitingClient();
+
+        assertThat(node.ask("EVAL", "return 1", "0")).as("a short script").isEqualTo(":1");
+        List<Integer> claimed =
+                each(
+                        claimers,
+                        worker -> {
+                            worker.skipReplies(script ? 0 : 1 + jobs);
+                            return worker.reply().split("job\\d", -1).length - 1;
+                        });
+        assertThat(claimed).containsOnly(jobs);
+    }
+
+    /// Each client sends two transactions at once. The log shows the order in which they ran.
+    @Test
+    void givenTransactionsThatTakeTurns_whenOneEnds_thenItsClientsNextComesBehindTheOthers() {
+        leaveRoom(24 * MIB);
+        int clients = 12;
+        int writes = 50;
+        setLong("large", 14 * MIB);
+        List<RawConnection> readers = sendFromEach(4, "GET large\r\n");
+        awaitWaitingClient();
+        long waiting = number("clients_waiting_for_memory");
+        List<RawConnection> senders = sendFromEach(clients, "");
+        var done =
+                CompletableFuture.runAsync(() ->
+                        each(
+                                senders,
+                                sender -> {
+                                    var both = new StringBuilder();
+                                    for (String name : List.of("first", "second")) {
+                                        both.append("MULTI\r\n")
+                                                .append(
+                                                        RespClient.request("SET", "k", ELEMENT)
+                                                                .repeat(writes))
+                                                .append("RPUSH order " + name + "\r\nEXEC\r\n");
+                                    }
+                                    sender.send(both.toString()).skipReplies(2 * (writes + 3));
+                                    return "";
+                                }));
+        Await.until("all wait", () -> number("clients_waiting_for_memory") == waiting + clients);
+
+        readers.forEach(RawConnection::close);
+        done.join();
+
+        assertThat(node.ask("LRANGE", "order", "0", Integer.toString(clients - 1)))
+                .doesNotContain("second");
     }
 
     @Test

@@ -1,0 +1,264 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.client;
+
+import static dev.dunlin.node.resp.ReplyWriter.SHORT_BYTES_MAX;
+
+import dev.dunlin.node.command.Client;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.link.ClientRoom;
+import dev.dunlin.node.command.link.ClientWait;
+import dev.dunlin.node.pressure.Holder;
+import dev.dunlin.node.pressure.Place;
+import dev.dunlin.node.pressure.Place.Answer;
+import dev.dunlin.node.pressure.PressureRules;
+import dev.dunlin.node.pressure.RequestRoom;
+import dev.dunlin.node.resp.ReplyWriter;
+import dev.dunlin.node.resp.RespError;
+import org.jspecify.annotations.Nullable;
+
+/// Connects one connection with its [Place] in the queue for memory: it asks for the connection, holds it, and resumes it.
+///
+/// Replicas never wait.
+///
+/// Thread: owned by the node's loop.
+final class ConnectionRoom implements ClientRoom, Holder {
+    private final ClientConnection connection;
+    private final BackPressure pressure;
+    private final ClientMemory memory;
+    private final Place place;
+
+    /// What the running script or transaction has wanted for its reply, if that is long; else 0.
+    private long longReplyBytes;
+
+    /// Tries the client's blocked command again; null unless that waits for memory.
+    private @Nullable Runnable retry;
+
+    /// The reply to a blocked command that is not queued yet.
+    private long answerBytes;
+
+    /// Messages since the client last had no unread output.
+    private long pushedBytes;
+
+    ConnectionRoom(ClientConnection connection, BackPressure pressure, ClientMemory memory) {
+        this.connection = connection;
+        this.pressure = pressure;
+        this.memory = memory;
+        this.place = pressure.join(this);
+    }
+
+    static ConnectionRoom of(Holder holder) {
+        return (ConnectionRoom) holder;
+    }
+
+    Place place() {
+        return place;
+    }
+
+    Client client() {
+        return connection.client();
+    }
+
+    void limitReading() {
+        connection.limitReading();
+    }
+
+    // Commands
+
+    /// See [Place#mayRun].
+    boolean mayRun(long batchBytes, boolean writes) {
+        return !ClientMemory.counts(client()) || place.mayRun(batchBytes, writes);
+    }
+
+    /// See [Place#mayRunUnknown].
+    boolean mayRunUnknown(long batchBytes, long shape, boolean isPlenty) {
+        longReplyBytes = 0;
+        return (isPlenty && !pressure.queue().expectsLongReplies())
+                || !ClientMemory.counts(client())
+                || place.mayRunUnknown(batchBytes, shape);
+    }
+
+    void ranUnknown(long shape) {
+        if (longReplyBytes > 0) {
+            place.repliedLong(shape, longReplyBytes);
+        }
+    }
+
+    /// Called after each command, and when a blocked one has ended.
+    void ran() {
+        if (place.hasTicket()) {
+            retry = null;
+            place.ran(client().transaction().isOpen());
+            keepsInput();
+        }
+    }
+
+    /// Holds the client's next command, which has to wait for memory.
+    void hold() {
+        client().block(ClientWait.of(ClientWait.Kind.MEMORY, () -> place.ran(false)));
+    }
+
+    private boolean isHeld() {
+        return client().waitsFor(ClientWait.Kind.MEMORY);
+    }
+
+    @Override
+    public boolean isWaiting() {
+        return place.isWaiting();
+    }
+
+    @Override
+    public void whenFree(Runnable task) {
+        retry = task;
+    }
+
+    @Override
+    public void stopWaiting() {
+        ran();
+    }
+
+    @Override
+    public void resume() {
+        Runnable task = retry;
+        if (task != null) {
+            retry = null;
+            task.run();
+            return;
+        }
+        if (isHeld()) {
+            client().unblock(ClientWait.Kind.MEMORY);
+        }
+        connection.resume();
+    }
+
+    // Replies
+
+    @Override
+    public void require(long takenBytes, long moreBytes, long ownBytes) {
+        if ((ownBytes <= SHORT_BYTES_MAX && takenBytes + moreBytes <= pressure.unaskedReplyBytes())
+                || !ClientMemory.counts(client())) {
+            return;
+        }
+        switch (place.mayReply(takenBytes, moreBytes, ownBytes, client().blocked() != null)) {
+            case GO -> {}
+            case WAIT -> throw new ReplyWriter.NoRoom();
+            case REFUSE -> throw new CommandException(refusal(takenBytes, moreBytes, ownBytes));
+        }
+    }
+
+    private RespError refusal(long takenBytes, long moreBytes, long ownBytes) {
+        PressureRules rules = memory.rules(takenBytes, moreBytes);
+        long bytesMax = PressureRules.replyBytesMax(rules.roomBytesMax());
+        if (ownBytes > bytesMax) {
+            return RespError.replyTooLong(bytesMax);
+        }
+        long fittingBytes = PressureRules.replyBytesMax(rules.roomBytes()) - rules.takenBytes();
+        return rules.takenBytes() < ownBytes / 4
+                ? RespError.replyTooLong(Math.max(ownBytes - moreBytes, fittingBytes))
+                : RespError.NO_ROOM_FOR_REPLY;
+    }
+
+    @Override
+    public boolean keeps(long takenBytes, long moreBytes, long ownBytes) {
+        boolean keeps = place.keepsReply(takenBytes, moreBytes, ownBytes);
+        // The next call should wait for more room than this one had.
+        longReplyBytes = keeps ? ownBytes : 2 * ownBytes;
+        return keeps;
+    }
+
+    @Override
+    public long workBytesMax() {
+        return memory.workBytesMax();
+    }
+
+    @Override
+    public boolean isShort() {
+        return pressure.unaskedReplyBytes() < 0;
+    }
+
+    @Override
+    public void answered(long bytes) {
+        answerBytes = bytes;
+        memory.grew(bytes);
+    }
+
+    long answerBytes() {
+        return answerBytes;
+    }
+
+    /// Notes output that the client has not asked for.
+    void pushed(long bytes) {
+        pushedBytes += bytes;
+    }
+
+    // Input
+
+    @Override
+    public boolean mayQueue(long moreBytes) {
+        Answer answer = askForInput(inputBytes() + moreBytes, moreBytes);
+        memory.grew(answer == Answer.GO ? moreBytes : 0);
+        CommandException.check(answer != Answer.REFUSE, RespError.NO_ROOM_FOR_TRANSACTION);
+        return answer == Answer.GO;
+    }
+
+    /// {@return whether the buffer of the client's requests may have this size} A client whose request can never fit is disconnected.
+    boolean mayKeepRequests(long bytes) {
+        long moreBytes = RequestRoom.growthBytes(connection.keptBytes(), bytes);
+        Answer answer = askForInput(bytes + client().transaction().memoryBytes(), moreBytes);
+        if (answer == Answer.REFUSE) {
+            memory.evict(client(), "its request does not fit");
+        }
+        return answer == Answer.GO;
+    }
+
+    private Answer askForInput(long bytes, long moreBytes) {
+        return ClientMemory.counts(client()) ? place.mayKeepInput(bytes, moreBytes) : Answer.GO;
+    }
+
+    /// See [Place#readsAhead].
+    boolean readsAhead() {
+        return place.hasBacklog() && place.readsAhead(connection.takesNothingMs());
+    }
+
+    /// Called when no more requests have to be read for now. A held transaction goes on waiting.
+    void needsNoRequests() {
+        if (!isHeld() || place.hasBacklog()) {
+            place.needsNoInput();
+        }
+    }
+
+    void keepsInput() {
+        place.keepsInput(inputBytes());
+    }
+
+    private long inputBytes() {
+        return connection.keptBytes() + client().transaction().memoryBytes();
+    }
+
+    // What the queue sees
+
+    @Override
+    public long bufferBytes() {
+        return client().memoryBytes() - client().heap().bytes();
+    }
+
+    @Override
+    public long unreadBytes() {
+        return connection.outputMemoryBytes();
+    }
+
+    @Override
+    public long messageBytes() {
+        pushedBytes = pushedBytes == 0 ? 0 : Math.min(pushedBytes, connection.outputBufferBytes());
+        return pushedBytes == 0 ? 0 : Math.min(pushedBytes, unreadBytes());
+    }
+
+    @Override
+    public long stuckMs() {
+        return connection.stuckMs();
+    }
+
+    @Override
+    public boolean hasWritten() {
+        return client().isWriter();
+    }
+}

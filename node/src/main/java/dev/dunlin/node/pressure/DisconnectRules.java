@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.pressure;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+
+/// Chooses the clients that are disconnected for memory. A client that makes progress within its limits is chosen only if the room has
+/// shrunk so fast that making others wait was not enough.
+public final class DisconnectRules {
+    /// How long a client may neither read nor send while others wait for its memory. The kernel shows a slow reader's progress only
+    /// in bursts.
+    public static final long STUCK_MS_MAX = 10_000;
+
+    /// How long clients wait for memory that the queue has not given out.
+    static final long WAIT_MS_MAX = 1_000;
+
+    public enum Reason {
+        STUCK,
+        /// Messages cannot wait, so a subscriber that falls behind would keep others waiting for ever.
+        BEHIND_ON_MESSAGES,
+        /// It holds more than one client may, because the data has grown since.
+        ABOVE_ITS_LIMIT,
+        LARGEST
+    }
+
+    public record Choice(Holder holder, Reason reason) {}
+
+    private final Meter meter;
+    private final PressureRules rules;
+    private final List<Choice> choices = new ArrayList<>();
+    private final List<Place> others;
+    private long takenBytes;
+
+    private DisconnectRules(Meter meter) {
+        this.meter = meter;
+        this.rules = meter.rules(0, 0);
+        this.others = new ArrayList<>(meter.places());
+        this.takenBytes = rules.takenBytes();
+    }
+
+    /// {@return whom to disconnect at this tick, so that the blocked clients get room}
+    public static List<Choice> forBlocked(Blocked blocked, Meter meter) {
+        if (!blocked.lackRoom()) {
+            return List.of();
+        }
+        var chosen = new DisconnectRules(meter);
+        // A part at each tick, because that may be enough.
+        chosen.chooseStuck(chosen.takenBytes - chosen.rules.reserveBytes());
+        if (!blocked.quick.isEmpty()
+                && meter.nowMs() - blocked.quick.getFirst().waitsSinceMs > WAIT_MS_MAX) {
+            chosen.chooseBeyondLimits();
+        }
+        if (blocked.stalledMs > WAIT_MS_MAX && blocked.missingBytes <= chosen.messageBytes()) {
+            chosen.chooseSubscribers(chosen.rules.takenBytes() - blocked.missingBytes);
+        }
+        return chosen.choices;
+    }
+
+    /// {@return whom to disconnect at once, because clients take more than [PressureRules#limitBytes]}
+    ///
+    /// @param isProtected whether a client has asked not to be disconnected
+    public static List<Choice> forLimit(Meter meter, Predicate<Holder> isProtected) {
+        var chosen = new DisconnectRules(meter);
+        long limitBytes = chosen.rules.limitBytes();
+        chosen.chooseStuck(limitBytes);
+        chosen.others.removeIf(place -> isProtected.test(place.holder));
+        chosen.chooseBeyondLimits();
+        // A read can be repeated, but the reply of a write may be the only copy of a job.
+        chosen.choose(
+                place -> !place.holder.hasWritten() && !chosen.rules.isMedium(bufferBytes(place)),
+                DisconnectRules::bufferBytes,
+                limitBytes,
+                Reason.LARGEST);
+        chosen.choose(_ -> true, DisconnectRules::bufferBytes, limitBytes, Reason.LARGEST);
+        return chosen.choices;
+    }
+
+    /// A client that waits for memory may be stuck because the node does not read the rest of its pipeline.
+    private void chooseStuck(long keptBytes) {
+        long smallBytes = meter.unaskedBytes();
+        choose(
+                place ->
+                        bufferBytes(place) > smallBytes
+                                && place.demand == null
+                                && place.holder.stuckMs() > STUCK_MS_MAX,
+                DisconnectRules::bufferBytes,
+                keptBytes,
+                Reason.STUCK);
+    }
+
+    private void chooseBeyondLimits() {
+        long keptBytes = rules.roomBytes() - rules.reserveBytes();
+        long replyBytesMax = PressureRules.replyBytesMax(rules.roomBytesMax());
+        choose(
+                place -> place.holder.unreadBytes() > replyBytesMax && !rules.fits(0),
+                DisconnectRules::bufferBytes,
+                keptBytes,
+                Reason.ABOVE_ITS_LIMIT);
+        chooseSubscribers(Math.max(keptBytes, takenBytes - messageBytes() + rules.reserveBytes()));
+    }
+
+    private long messageBytes() {
+        return others.stream().mapToLong(place -> place.holder.messageBytes()).sum();
+    }
+
+    private void chooseSubscribers(long keptBytes) {
+        choose(
+                place -> place.holder.messageBytes() > 0,
+                place -> place.holder.messageBytes(),
+                keptBytes,
+                Reason.BEHIND_ON_MESSAGES);
+    }
+
+    /// Chooses the largest of some clients, until all take no more than `keptBytes`.
+    private void choose(
+            Predicate<Place> among, ToLongFunction<Place> size, long keptBytes, Reason reason) {
+        if (takenBytes <= keptBytes) {
+            return;
+        }
+        Set<Place> chosen = new HashSet<>();
+        for (Place place :
+                others.stream()
+                        .filter(among)
+                        .sorted(Comparator.comparingLong(size).reversed())
+                        .toList()) {
+            if (takenBytes > keptBytes && bufferBytes(place) > 0) {
+                takenBytes -= bufferBytes(place);
+                chosen.add(place);
+                choices.add(new Choice(place.holder, reason));
+            }
+        }
+        others.removeAll(chosen);
+    }
+
+    private static long bufferBytes(Place place) {
+        return place.holder.bufferBytes();
+    }
+}

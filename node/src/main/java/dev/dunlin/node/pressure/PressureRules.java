@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.pressure;
+
+/// Says up to which mark each kind of demand may fill the room for client buffers.
+///
+/// ```
+/// all clients take   0 ......... 1/2 .......... 3/4 ... 13/16 ... 7/8 .......... the room ... the limit
+/// may still grow     pipelines    | long demands | medium | (slack) | the reserve | short replies
+/// ```
+///
+/// A script or transaction starts only while the reserve is free, and the slack keeps it free for them when replies fill the rest.
+///
+/// @param roomBytes what all clients may take now
+/// @param roomBytesMax what they could take after the log and snapshots have returned what they have borrowed
+/// @param limitBytes above this, clients are disconnected
+/// @param takenBytes what they take
+public record PressureRules(long roomBytes, long roomBytesMax, long limitBytes, long takenBytes) {
+    /// Replies up to this size do not wait behind longer ones.
+    public static final int SHORT_BYTES_MAX = 64 * 1024;
+
+    /// Enough for usual requests and for the first commands of a transaction.
+    private static final int UNASKED_BYTES_MIN = 2 * 1024;
+
+    /// {@return the longest reply in a room of this size} It leaves the reserve.
+    public static long replyBytesMax(long roomBytes) {
+        return roomBytes - roomBytes / 8;
+    }
+
+    /// {@return how much input, and how many unread replies, each client may have without waiting} For all clients together, each
+    /// is an eighth of the room.
+    public static long unaskedBytes(long roomBytes, int clients) {
+        return Math.clamp(roomBytes / 8 / Math.max(1, clients), UNASKED_BYTES_MIN, SHORT_BYTES_MAX);
+    }
+
+    /// {@return what is kept free for the reply of a script or transaction} It shrinks only when clients have lost half of their room.
+    public long reserveBytes() {
+        return Math.min(roomBytesMax / 8, roomBytes / 4);
+    }
+
+    /// {@return whether clients with unread replies must read them before their next command runs}
+    public boolean isShort(long moreBytes) {
+        return takenBytes + moreBytes > roomBytes / 2;
+    }
+
+    /// {@return whether so little may overtake longer demands} At least four of them fit into [#overtakingBytesMax].
+    boolean isMedium(long bytes) {
+        return bytes <= Math.max(SHORT_BYTES_MAX, roomBytes / 64);
+    }
+
+    /// {@return what medium demands may hold together that have overtaken others} Scripts may add as much again.
+    long overtakingBytesMax() {
+        return reserveBytes() / 2;
+    }
+
+    /// {@return what all unfinished input but the largest may take} The rest of the room lets that one finish.
+    long inputBytesMax() {
+        return roomBytes / 4;
+    }
+
+    /// {@return an amount that is not worth waiting for}
+    long negligibleBytes() {
+        return roomBytes / 32;
+    }
+
+    boolean admitsLong(long bytes) {
+        return takenBytes + bytes <= roomBytes - 2 * reserveBytes();
+    }
+
+    boolean admitsMedium(long bytes) {
+        return takenBytes + bytes <= roomBytes - reserveBytes() - reserveBytes() / 2;
+    }
+
+    boolean hasReserve(long bytes) {
+        return takenBytes + bytes <= roomBytes - reserveBytes();
+    }
+
+    /// The room shrinks when data grows. The margin keeps short commands running then, unless it shrinks faster than clients read.
+    boolean admitsShort(long bytes) {
+        return takenBytes + bytes <= roomBytes + Math.max(0, limitBytes - roomBytes) / 2;
+    }
+
+    /// For a short reply above [#unaskedBytes]. There are so many clients that such replies could fill the reserve.
+    boolean admitsShortOfMany(long bytes) {
+        return hasReserve(bytes + reserveBytes() / 4);
+    }
+
+    boolean fits(long bytes) {
+        return takenBytes + bytes <= roomBytes;
+    }
+
+    /// {@return whether a client that takes so much has the room almost to itself}
+    boolean isAlone(long ownBytes) {
+        return takenBytes - ownBytes <= roomBytes / 16;
+    }
+
+    /// {@return whether waiting for the log, snapshots and other nodes would gain little}
+    boolean hasMostOfItsRoom() {
+        return roomBytes >= roomBytesMax / 4 * 3;
+    }
+
+    /// {@return how much should be free before a command is tried again whose reply was not complete} Each try gets twice the room
+    /// of the one before, so the failed tries together cost no more than the last.
+    ///
+    /// @param knownBytes what the reply takes at least
+    /// @param recentBytes the length of the last long reply, because clients that wait together usually ask for the same
+    long expectedBytes(long knownBytes, long recentBytes) {
+        return isMedium(2 * knownBytes) ? 2 * knownBytes : Math.max(2 * knownBytes, recentBytes);
+    }
+}

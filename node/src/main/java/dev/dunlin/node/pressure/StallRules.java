@@ -1,0 +1,193 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.pressure;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.dunlin.node.pressure.Demand.Kind;
+import dev.dunlin.node.pressure.Place.Turn;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/// Decides who goes on when clients lack room and nobody is freeing any, so that waiting would not help.
+///
+/// Thread: owned by the node's loop.
+final class StallRules {
+    /// The log or a snapshot may return memory within this time. After it, what does not fit is refused.
+    static final long STALLED_MS_MAX = 10_000;
+
+    private static final long NOT_STALLED = -1;
+
+    private static final Comparator<Place> MOST_INPUT_FIRST =
+            Comparator.<Place>comparingLong(place -> -place.inputBytes)
+                    .thenComparingLong(place -> place.ticket);
+
+    private final Overtakers overtakers;
+    private long stalledSinceMs = NOT_STALLED;
+    private boolean awaitsOvertakers;
+
+    StallRules(Overtakers overtakers) {
+        this.overtakers = overtakers;
+    }
+
+    /// {@return whether a demand fits if it ignores its mark and its turn}
+    ///
+    /// A client that holds input may take the reserve, because it can free that input only by finishing. A reply may not, except for the
+    /// part that overtakers hold.
+    boolean fitsBeyondMark(Place place, Demand demand, PressureRules rules) {
+        return demand.isQuick() || missingBytes(place, demand, rules) <= 0;
+    }
+
+    private long missingBytes(Place place, Demand demand, PressureRules rules) {
+        long keptBytes =
+                place.inputBytes > 0
+                        ? 0
+                        : Math.max(0, rules.reserveBytes() - overtakers.bytesBeside(place));
+        return rules.takenBytes() + demand.bytes() + keptBytes - rules.roomBytes();
+    }
+
+    void ended() {
+        stalledSinceMs = NOT_STALLED;
+        awaitsOvertakers = false;
+    }
+
+    /// {@return whether a client lacks only the memory of overtakers} Then no more may overtake.
+    boolean awaitsOvertakers() {
+        return awaitsOvertakers;
+    }
+
+    void resolve(Blocked blocked, Meter meter, BiConsumer<Place, Turn> resume) {
+        if (!blocked.lackRoom()) {
+            ended();
+            return;
+        }
+        long freeingBytes = 0;
+        long overtakingBytes = 0;
+        long messageBytes = 0;
+        for (Place place : meter.places()) {
+            messageBytes += place.holder.messageBytes();
+            if (overtakers.contains(place)) {
+                overtakingBytes += freeingBytes(place);
+            } else {
+                freeingBytes += freeingBytes(place);
+            }
+        }
+        PressureRules rules = meter.rules(0, 0);
+        if (freeingBytes > rules.negligibleBytes()) {
+            ended();
+            return;
+        }
+        if (resolveSized(blocked, meter, overtakingBytes, messageBytes, resume)
+                || overtakingBytes > rules.negligibleBytes()
+                || messageBytes > rules.reserveBytes()) {
+            return;
+        }
+        long takenBytesMax = rules.takenBytes() + rules.negligibleBytes() - freeingBytes;
+        for (Place place : blocked.quick) {
+            if (place.demand != null && meter.rules(0, 0).takenBytes() <= takenBytesMax) {
+                resume.accept(place, Turn.BEYOND_MARK);
+            }
+        }
+    }
+
+    /// {@return what a client will free without getting more first} Messages do not count, because more may follow for ever.
+    private static long freeingBytes(Place place) {
+        if (place.demand != null
+                && (place.backlogBytes > 0 || place.holder.stuckMs() >= Place.NOT_READING_MS_MIN)) {
+            // It reads only after it has sent the rest of its pipeline.
+            return 0;
+        }
+        long replyBytes = place.holder.unreadBytes() - place.holder.messageBytes();
+        boolean sends =
+                place.inputBytes > 0
+                        && place.demand == null
+                        && place.holder.stuckMs() <= UnfinishedInput.IDLE_MS_MAX;
+        return replyBytes + (sends ? place.inputBytes : 0);
+    }
+
+    /// {@return whether a client was resumed}
+    ///
+    /// @param overtakingBytes what overtakers are freeing
+    private boolean resolveSized(
+            Blocked blocked,
+            Meter meter,
+            long overtakingBytes,
+            long messageBytes,
+            BiConsumer<Place, Turn> resume) {
+        PressureRules rules = meter.rules(0, 0);
+        List<Place> candidates = candidates(blocked, meter, messageBytes);
+        for (Place place : candidates) {
+            long missingBytes = missingBytes(place, requireNonNull(place.demand), rules);
+            if (missingBytes <= 0) {
+                ended();
+                resume.accept(place, Turn.BEYOND_MARK);
+                return true;
+            }
+            long creditedBytes = place.inputBytes > 0 ? 0 : rules.reserveBytes();
+            if (missingBytes <= overtakingBytes - creditedBytes) {
+                ended();
+                awaitsOvertakers = true;
+                return false;
+            }
+        }
+        awaitsOvertakers = false;
+        if (candidates.isEmpty()) {
+            ended();
+            return false;
+        }
+        stalledSinceMs = stalledSinceMs == NOT_STALLED ? meter.nowMs() : stalledSinceMs;
+        // Refusing the one that holds most helps the others most.
+        Place refused = candidates.stream().min(MOST_INPUT_FIRST).orElseThrow();
+        blocked.stalledMs = meter.nowMs() - stalledSinceMs;
+        blocked.missingBytes = missingBytes(refused, requireNonNull(refused.demand), rules);
+        boolean neverFits =
+                blocked.missingBytes > rules.takenBytes() - refused.holder.bufferBytes()
+                        && rules.hasMostOfItsRoom()
+                        && refused.backlogBytes == 0;
+        if (!neverFits && blocked.stalledMs <= STALLED_MS_MAX) {
+            return false;
+        }
+        resume.accept(refused, Turn.LAST);
+        return true;
+    }
+
+    /// {@return who may go beyond the mark, the best first} The first in the queue comes before those that hold input.
+    ///
+    /// At first only the largest input may grow, because memory that went to another might keep both from finishing. The others
+    /// follow when neither the log nor subscribers seem to make room for it.
+    private List<Place> candidates(Blocked blocked, Meter meter, long messageBytes) {
+        List<Place> waiting =
+                Stream.concat(blocked.sized.stream(), blocked.behindInput.stream())
+                        .filter(place -> place.demand != null)
+                        .toList();
+        if (blocked.sized.isEmpty() || waiting.isEmpty()) {
+            return List.of();
+        }
+        Place largest = Collections.min(waiting, MOST_INPUT_FIRST);
+        boolean othersMayGrow =
+                meter.nowMs() - largest.waitsSinceMs > STALLED_MS_MAX / 2
+                        && missingBytes(largest, requireNonNull(largest.demand), meter.rules(0, 0))
+                                > messageBytes;
+        List<Place> candidates = new ArrayList<>();
+        Place first = waiting.getFirst();
+        if (!wantsInput(first) || largest.inputBytes == 0) {
+            candidates.add(first);
+        }
+        waiting.stream()
+                .filter(place -> place.inputBytes > 0)
+                .filter(place ->
+                        othersMayGrow
+                                || !wantsInput(place)
+                                || place.inputBytes == largest.inputBytes)
+                .sorted(MOST_INPUT_FIRST)
+                .forEach(candidates::add);
+        return candidates;
+    }
+
+    private static boolean wantsInput(Place place) {
+        return place.demand != null && place.demand.kind() == Kind.INPUT;
+    }
+}
