@@ -176,8 +176,14 @@ void layOutContext(Path docker, Path image, Path context) throws IOException {
     copyTree(image.resolve("lib"), context.resolve("lib"));
     Files.writeString(context.resolve("java.options"),
             Files.readString(docker.resolve("../../bin/lib/node.options")) + Files.readString(docker.resolve("java.options"))
-                    .replace("/opt/dunlin/lib/*", classPath(context, Path.of("/opt/dunlin/lib"))));
+                    .replace("/opt/dunlin/lib/*", classPath(context, Path.of("/opt/dunlin/lib")))
+                    + optionsOfArchitecture(docker));
     Files.createDirectories(context.resolve("cache"));
+}
+
+/// The image has no launcher that could ask the kernel, so it gets only options that suit every kernel of its architecture.
+String optionsOfArchitecture(Path docker) throws IOException {
+    return ImageArchive.architecture().equals("amd64") ? Files.readString(docker.resolve("java-amd64.options")) : "";
 }
 
 /// {@return the jars of the context as they are named in `folder`} The class cache needs the order in which it was recorded, and `*` has none.

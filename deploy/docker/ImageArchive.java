@@ -131,7 +131,7 @@ final class ImageArchive {
         return first.contains(".") || first.contains(":") || first.equals("localhost") ? name : "docker.io/" + name;
     }
 
-    private static String architecture() {
+    static String architecture() {
         return System.getProperty("os.arch").equals("aarch64") ? "arm64" : "amd64";
     }
 
