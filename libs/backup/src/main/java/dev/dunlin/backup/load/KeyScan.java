@@ -249,12 +249,14 @@ final class KeyScan {
                             ? "PTTL"
                             : ABSOLUTE;
         }
+        byte[] dumpWord = bytes("DUMP");
+        byte[] ttlWord = bytes(ttlCommand);
         long before = LongStream.of(payloadBytes).sum();
         pipeline(
                 keys,
                 key -> {
-                    source.send("DUMP", key.name);
-                    source.send(ttlCommand, key.name);
+                    source.send(List.of(dumpWord, key.name));
+                    source.send(List.of(ttlWord, key.name));
                 },
                 key -> {
                     byte[] payload = bytes(reply("DUMP", key.name));

@@ -18,6 +18,9 @@ public final class BudgetedLink {
     private static final Duration OBSERVE_PERIOD = Duration.ofMillis(200);
     private static final List<String> SECTIONS = List.of("memory", "stats", "commandstats");
 
+    /// The server works on the beginning of a pipeline while the rest is encoded.
+    private static final int FLUSH_COMMANDS = 256;
+
     private final Link link;
     private final ReadBudget budget;
     private final ReadBudgetRules rules = new ReadBudgetRules();
@@ -25,7 +28,7 @@ public final class BudgetedLink {
     private Duration busy = Duration.ZERO;
     private Duration rest = Duration.ZERO;
     private long observedNs = System.nanoTime();
-    private long flushedNs;
+    private long beganNs;
     private boolean observing;
     private int unanswered;
 
@@ -62,13 +65,19 @@ public final class BudgetedLink {
 
     /// Adds a command to the pipeline. The first one waits if the server has been too busy.
     public void send(Object... words) throws IOException {
+        send(ValueCommands.words(words));
+    }
+
+    /// Same, and faster, for the commands that each key needs.
+    public void send(List<byte[]> command) throws IOException {
         if (unanswered == 0) {
             beginPipeline();
         }
-        List<byte[]> command = ValueCommands.words(words);
         busyTime.sent(command.getFirst());
         link.send(command);
-        unanswered++;
+        if (++unanswered % FLUSH_COMMANDS == 0) {
+            link.flush();
+        }
     }
 
     private void beginPipeline() throws IOException {
@@ -78,13 +87,13 @@ public final class BudgetedLink {
             observedNs += rest.toNanos();
             rest = Duration.ZERO;
         }
-        if (System.nanoTime() - observedNs >= OBSERVE_PERIOD.toNanos()) {
+        beganNs = System.nanoTime();
+        if (beganNs - observedNs >= OBSERVE_PERIOD.toNanos()) {
             askForInfo();
         }
     }
 
     public void flush() throws IOException {
-        flushedNs = System.nanoTime();
         link.flush();
     }
 
@@ -94,7 +103,7 @@ public final class BudgetedLink {
         }
         Object reply = link.reply();
         if (--unanswered == 0) {
-            busyTime.waited(System.nanoTime() - flushedNs);
+            busyTime.waited(System.nanoTime() - beganNs);
         }
         return reply;
     }

@@ -2,6 +2,7 @@
 package dev.dunlin.backup.source;
 
 import dev.dunlin.backup.server.Link;
+import dev.dunlin.formats.rdb.ValueCommands;
 import java.io.IOException;
 import java.util.List;
 
@@ -17,6 +18,10 @@ public final class ValueSizes {
     public static final long ABSENT = -2;
 
     private static final int SAMPLES = 256;
+
+    /// Those of an estimate, without the key.
+    private static final List<byte[]> WORDS =
+            ValueCommands.words("MEMORY", "USAGE", "SAMPLES", SAMPLES);
 
     /// A smaller value has fewer elements than there are samples.
     private static final long SAMPLED_BYTES_MIN = 4096;
@@ -38,7 +43,7 @@ public final class ValueSizes {
 
     /// Adds the request for an estimate to the pipeline.
     public void sendEstimate(byte[] key) throws IOException {
-        link.send("MEMORY", "USAGE", key, "SAMPLES", SAMPLES);
+        link.send(List.of(WORDS.get(0), WORDS.get(1), key, WORDS.get(2), WORDS.get(3)));
     }
 
     /// {@return whether an estimate may be far too low, so that [#sendCount] is due}
