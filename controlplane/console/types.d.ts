@@ -21,7 +21,8 @@ interface Change {
   role: Role;
   /** The arguments of the clusterctl command that does the same. */
   args: (string | number)[];
-  propose: () => Promise<Api.Plan>;
+  /** Missing if the operator must choose first. */
+  propose?: () => Promise<Api.Plan>;
 }
 
 /** One line of a chart. A value is NaN where it is unknown. */
@@ -39,4 +40,6 @@ interface Shard {
 /** The page adds findings of its own, and knows the change that ends some. */
 interface Finding extends Api.Finding {
   change?: Change;
+  /** The other findings of the outage that this one explains. */
+  related?: Finding[];
 }

@@ -83,16 +83,17 @@ const error = (id, object, evidence, remedyArguments, note = '') => ({
   remedy: remedyArguments.join(' '),
   remedyArguments,
   note,
+  advice: [],
 });
 
-/** @param {number} n the sample @param {string} kind @param {number | undefined} node @param {string} text */
-const event = (n, kind, node, text) => ({
+/** @param {number} n the sample @param {string} kind @param {number | undefined} node @param {string} text @param {Record<string, string>} details */
+const event = (n, kind, node, text, details = {}) => ({
   number: `${n}${node ?? 9}`,
   timeMs: `${NOW - (70 - n) * 4000}`,
   kind,
   object: node === undefined ? 'cluster' : address(node),
   text,
-  details: { id: `id-${node}` },
+  details: { id: `id-${node}`, ...details },
 });
 
 /** @param {number} node @param {string} slots */
@@ -123,19 +124,30 @@ const PLAN = {
   shards: [],
 };
 
-/** @param {ReturnType<typeof nodes>} members */
-function update(members) {
+/** @param {ReturnType<typeof nodes>} members @param {string[]} options those of the advised recovery */
+function update(members, options = []) {
+  const recover = ['clusterctl', 'recover', ...options];
   const findings = [
     error(
       'MAJORITY_LOST',
       'cluster',
       `2 of 3 voters are down, so no primary may serve and no replica can be elected: ${address(1)}, ${address(2)}`,
-      ['clusterctl', 'recover'],
+      recover,
       'start the nodes that are down; recover only if they are gone for good',
     ),
     ...[1, 2].map((n) =>
-      error('NODE_UNREACHABLE', `node ${address(n)}`, `${address(n)}: Connection refused; it last ran on machine host-b in zone eu-1b`, []),
+      error(
+        'NODE_UNREACHABLE',
+        `node ${address(n)}`,
+        `${address(n)}: Connection refused; it last ran on machine host-b in zone eu-1b`,
+        recover,
+      ),
     ),
+    error('CLUSTER_DOWN', 'cluster', '4 nodes refuse all commands', recover),
+    {
+      ...error('SINGLE_POINT_OF_FAILURE', 'machine host-c', 'its loss would stop the cluster', []),
+      severity: /** @type {const} */ ('SEVERITY_WARN'),
+    },
   ];
   return [
     {
@@ -153,7 +165,7 @@ const replies = () => ({
   'ConsoleService/GetRecentLoad': { shards: [], slots: [], commandsPerSecond: [], memoryBytes: [] },
   'ConsoleService/ListSlowCommands': {
     problems: [],
-    commands: ['KEYS', 'SORT'].map((command, n) => ({
+    commands: ['KEYS', 'SORT', 'INFO'].map((command, n) => ({
       command,
       address: address(4),
       timeMs: `${NOW + n}`,
@@ -189,6 +201,15 @@ const replies = () => ({
   'WorkflowService/Start': {},
   'WorkflowService/List': { workflows: [] },
   'EventService/Watch': [
+    event(5, 'BACKUP', undefined, 'was backed up to s3://safe/shop', { state: 'SUCCEEDED' }),
+    event(10, 'FAILOVER', 4, `took over from ${address(5)} in a planned failover`, { cause: 'planned', possibleLoss: 'false' }),
+    event(
+      15,
+      'LOAD',
+      undefined,
+      'restore of slots 0-2000 succeeded: 12903 keys written, 12903 overwritten, 9009 deleted; by alice as user ops from 10.0.0.9:51234; source: s3://safe/<b>shop',
+      { kind: 'restore', state: 'SUCCEEDED' },
+    ),
     event(24, 'NODE_DOWN', 0, 'does not answer'),
     event(25, 'FAILOVER', 1, `took over from ${address(0)}, which had failed`),
     event(55, 'NODE_DOWN', 1, 'does not answer'),
@@ -223,6 +244,11 @@ async function readTheOutage(tab) {
   assert.equal(await throughput.locator('.figure strong').innerText(), 'unknown');
   assert.equal(await throughput.locator('.line').count(), 3);
   assert.match((await throughput.locator('.mark').last().textContent()) ?? '', /cluster does not serve/);
+  assert.match(await page.locator('.findings > li').first().innerText(), /Majority lost.*3 more findings/s);
+  assert.equal(await page.getByRole('button', { name: 'Review the plan' }).count(), 1);
+  await page.getByText('3 more findings of this outage').click();
+  await tab.see('4 nodes refuse all commands');
+  assert.equal(await page.getByText('clusterctl recover').count(), 1);
   await tab.check('incident-overview');
 
   await tab.go('Readiness');
@@ -241,6 +267,9 @@ async function readTheOutage(tab) {
   await tab.go('Traffic');
   await tab.button('Newest').click();
   await page.locator('tbody tr:first-child', { hasText: 'SORT' }).waitFor();
+  await tab.check('incident-traffic');
+  await page.getByRole('button', { name: 'All', exact: true }).click();
+  await page.locator('tbody tr:first-child', { hasText: 'INFO' }).waitFor();
   await page.getByLabel('Filter').fill('keys');
   await page.getByText('SORT').waitFor({ state: 'detached' });
 
@@ -248,7 +277,18 @@ async function readTheOutage(tab) {
   await tab.see('All nodes are down');
   assert.deepEqual(await page.getByRole('columnheader').allInnerTexts(), ['Shard', 'eu-1a', 'eu-1b', 'eu-1c']);
   await page.getByRole('row').filter({ hasText: '0–5460' }).getByText('Former primary').waitFor();
+  await page.locator('.card', { hasText: 'Zone eu-1c' }).getByText('Its loss would stop the cluster').waitFor();
+  assert.equal(await page.getByText('Its loss would stop the cluster').count(), 1);
   await tab.check('incident-topology');
+
+  await tab.go('Timeline');
+  await page.locator('.events li', { hasText: 'planned failover' }).locator('.badge.plain').waitFor();
+  await page.locator('.events li', { hasText: 'which had failed' }).locator('.badge.warn').waitFor();
+  await tab.check('incident-timeline');
+  await page.getByRole('button', { name: 'Data', exact: true }).click();
+  await page.getByText('planned failover').waitFor({ state: 'detached' });
+  assert.match(await page.locator('.events').innerText(), /Restore.*s3:\/\/safe\/<b>shop.*Backup/s);
+  await tab.go('Topology');
 
   await page.getByRole('link', { name: address(1) }).click();
   await tab.see('Its clients are unknown');
@@ -321,6 +361,15 @@ export async function incident(tab, filesUrl) {
       acceptDataLoss: true,
       spares: [address(9)],
     });
+
+    // Advice to load a backup leads to the copies, and not to a plain recovery, which would be refused.
+    api['ConsoleService/Watch'] = update(nodes().slice(0, 6), ['--from', 's3://safe/shop']);
+    server.requests.delete('DurabilityService/Recover');
+    await tab.page.reload();
+    await tab.button('Review the options').click();
+    for (const text of ['clusterctl recover --from s3://safe/shop', 'Newest', 'Recover without these keys']) await tab.see(text);
+    assert.ok(!server.requests.has('DurabilityService/Recover'));
+    await tab.check('incident-options');
 
     // A new tab shows the last state when no node answers. The lost shard has no node in the new zone, so it does not count there.
     const [last] = update(

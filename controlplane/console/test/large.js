@@ -41,6 +41,7 @@ function replies() {
     remedy: '',
     remedyArguments: [],
     note: '',
+    advice: [],
   }));
   const progress = { stepsDone: 1, stepsTotal: 1, currentStep: '', slotsDone: 1, slotsTotal: 1, keysDone: '1', stallReason: '' };
   return {

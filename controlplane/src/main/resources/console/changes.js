@@ -46,6 +46,8 @@ export const drain = (target) => dryRun('MaintenanceService/Drain', `Drain ${tar
 /** @param {string} target */
 export const uncordon = (target) => dryRun('MaintenanceService/Uncordon', `Uncordon ${target}`, ['uncordon', target], { target });
 export const recover = () => dryRun('DurabilityService/Recover', 'Recover the cluster', ['recover'], {});
+/** A recovery that needs a decision. It has no plan yet, because a plain one would be refused. @param {string[]} advised @returns {Change} */
+export const recoveryOptions = (advised) => ({ title: 'Recover the cluster', role: 'viewer', args: ['recover', ...advised] });
 /** @param {string[]} spares */
 export const recoverWithLoss = (spares) =>
   dryRun(

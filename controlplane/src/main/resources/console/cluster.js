@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Rules that draw conclusions from the status and the load.
-import { failover, rebalance, recover, spreadReplicas } from './changes.js';
+import { failover, rebalance, recover, recoveryOptions, spreadReplicas } from './changes.js';
 import { clusterctl, count, percent, whole } from './format.js';
 
 export const SLOT_COUNT = 16384;
@@ -14,6 +14,10 @@ const REFUSALS = {
   COMMITS_WAITING: 'Replies are waiting for commits.',
   CONNECTIONS_REFUSED: 'New connections are being refused.',
 };
+
+/** The findings that explain an outage, and those that merely follow from one. */
+const CAUSES = ['BUS_LINK_REFUSED', 'SHARD_LOST', 'MAJORITY_LOST', 'SHARD_STOPPED', 'KEEPERS_LOST'];
+const EFFECTS = ['CLUSTER_DOWN', 'SLOTS_UNCOVERED', 'NODE_UNREACHABLE', 'NODE_FAILED'];
 
 /** A member that has lost its address goes by the start of its id. @param {Api.Node} node */
 export const address = (node) => (node.host ? `${node.host}:${node.port}` : node.id.slice(0, 8));
@@ -74,17 +78,18 @@ function hotShard(status, load) {
       remedy: clusterctl(...change.args),
       remedyArguments: [],
       note: '',
+      advice: [],
       change,
     },
   ];
 }
 
-/** Adds the change that a remedy stands for. A recovery first opens without options, so that no click gives up keys. @param {Finding} finding @returns {Finding} */
+/** Adds the change that a remedy stands for. No click gives up keys, so only a recovery without options is planned at once. @param {Finding} finding @returns {Finding} */
 function withChange(finding) {
   const [program, command, ...rest] = finding.remedyArguments;
   const argument = rest.join(' ');
   if (program !== 'clusterctl') return finding;
-  if (command === 'recover') return { ...finding, change: recover() };
+  if (command === 'recover') return { ...finding, change: rest.length === 0 ? recover() : recoveryOptions(rest) };
   if (command === 'failover' && rest.length === 1) return { ...finding, change: failover(argument) };
   if (command !== 'rebalance') return finding;
   if (argument === '--spread-replicas') return { ...finding, change: spreadReplicas() };
@@ -97,6 +102,24 @@ export function findingsOf(status, load) {
   return [...hotShard(status, load), ...status.findings.map(withChange)].sort(
     (a, b) => order.indexOf(a.severity) - order.indexOf(b.severity),
   );
+}
+
+/**
+ * Makes one entry of an outage: its cause, which the control plane lists first, with the rest as `related`.
+ * @param {Finding[]} findings the worst first @returns {Finding[]}
+ */
+export function groupOutage(findings) {
+  const cause = findings.find(({ id, severity }) => severity === 'SEVERITY_ERROR' && CAUSES.includes(id));
+  if (!cause) return findings;
+  const others = findings.filter((finding) => finding !== cause);
+  const related = others.filter(({ id, remedy }) => EFFECTS.includes(id) || (remedy !== '' && remedy === cause.remedy));
+  return [{ ...cause, related }, ...others.filter((finding) => !related.includes(finding))];
+}
+
+/** The findings by which the loss of a zone, or of one of its machines, would stop the cluster. @param {Api.ClusterStatus} status @param {string} zone */
+export function failurePointsIn(status, zone) {
+  const places = new Set([`zone ${zone}`, ...status.nodes.filter((node) => node.zone === zone).map((node) => `machine ${node.machine}`)]);
+  return status.findings.filter(({ id, object }) => id === 'SINGLE_POINT_OF_FAILURE' && places.has(object));
 }
 
 /** @param {Api.ClusterStatus} status @param {Finding[]} findings @returns {{tone: Tone, text: string}} */

@@ -21,8 +21,13 @@ const TONES = {
   CLUSTER_UP: 'good',
 };
 
-/** @param {Api.Event} event */
-export const toneOf = (event) => TONES[event.kind] ?? 'plain';
+/** Only what was not planned, or has changed data, stands out. @param {Api.Event} event @returns {Tone} */
+export function toneOf({ kind, details }) {
+  if (kind === 'FAILOVER' && details.cause === 'planned' && details.possibleLoss !== 'true') return 'plain';
+  if (kind === 'BACKUP') return details.state === 'SUCCEEDED' ? 'good' : 'bad';
+  if (kind === 'LOAD') return ['FAILED', 'INTERRUPTED'].includes(details.state ?? '') ? 'bad' : 'warn';
+  return TONES[kind] ?? 'plain';
+}
 
 /** Keeps the latest events until `signal` is aborted. @param {AbortSignal} signal */
 export function followEvents(signal) {
@@ -49,12 +54,13 @@ export function eventRow(event) {
     'li',
     { id: `event-${number}` },
     muted(date(timeMs)),
-    h('div', {}, badge(toneOf(event), words(kind))),
+    h('div', {}, badge(toneOf(event), words((kind === 'LOAD' && details.kind) || kind))),
     h(
       'div',
       {},
       h('p', {}, h('strong', {}, object), ' ', text),
-      kind === 'FAILOVER' && h('details', {}, h('summary', {}, 'Details'), facts(pairs.map(([name, value]) => [words(name), value]))),
+      ['FAILOVER', 'LOAD'].includes(kind) &&
+        h('details', {}, h('summary', {}, 'Details'), facts(pairs.map(([name, value]) => [words(name), value]))),
     ),
   );
 }

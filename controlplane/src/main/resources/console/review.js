@@ -10,7 +10,7 @@ export const review = {
 /** Plans a change and shows the plan. Nothing is changed yet. @param {Change} change */
 export function openPlan(change) {
   review.current = { change, plan: {}, check: {} };
-  void load(review.current.plan, change.propose);
+  if (change.propose) void load(review.current.plan, change.propose);
   // A recovery that is refused has no plan, but the operator must see the copies then too.
   if (change.args[0] === 'recover') void load(review.current.check, () => call('CheckService/Run', {}));
   location.hash = '#/plans';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The verdict, the findings with their remedies, and the charts.
 import { call } from '../api.js';
-import { answers, findingsOf, owningShards, verdict } from '../cluster.js';
+import { answers, findingsOf, groupOutage, owningShards, verdict } from '../cluster.js';
 import { h } from '../dom.js';
 import { followEvents } from '../events.js';
 import { findingRow } from '../findings.js';
@@ -67,7 +67,7 @@ export function overview({ signal }) {
           card(
             'Findings',
             null,
-            paged(findings, (shown) => h('ul.rows.findings', {}, shown.map(findingRow))),
+            paged(groupOutage(findings), (shown) => h('ul.rows.findings', {}, shown.map(findingRow))),
           ),
       ),
       charts(status, events.newestFirst()),

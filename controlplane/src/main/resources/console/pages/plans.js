@@ -131,24 +131,26 @@ export function plans() {
           !!plan?.steps.length && action('Approve…', change.role, () => approve(change, plan), '.primary'),
         ),
         commandLine(clusterctl(...change.args)),
-        loaded(
-          proposed,
-          change.args.includes('--by') ? 'Making the plan. A plan by load measures for five seconds…' : 'Making the plan…',
-          (made) => [
-            made.warnings.map((warning) => notice('warn', capital(warning))),
-            made.steps.length === 0 && empty('There is nothing to change.'),
-            made.slotsToMove > 0 &&
-              facts([
-                ['Slots to move', whole(made.slotsToMove)],
-                ['Keys', whole(made.keysToMove)],
-                ['Data', bytes(made.bytesToMove)],
-                ['Estimated time', duration(Math.ceil(made.etaSeconds) * 1e6)],
-              ]),
-          ],
-        ),
+        !change.propose && h('p', {}, 'This recovery needs your decision. Compare the copies, and run the command in a shell.'),
+        change.propose &&
+          loaded(
+            proposed,
+            change.args.includes('--by') ? 'Making the plan. A plan by load measures for five seconds…' : 'Making the plan…',
+            (made) => [
+              made.warnings.map((warning) => notice('warn', capital(warning))),
+              made.steps.length === 0 && empty('There is nothing to change.'),
+              made.slotsToMove > 0 &&
+                facts([
+                  ['Slots to move', whole(made.slotsToMove)],
+                  ['Keys', whole(made.keysToMove)],
+                  ['Data', bytes(made.bytesToMove)],
+                  ['Estimated time', duration(Math.ceil(made.etaSeconds) * 1e6)],
+                ]),
+            ],
+          ),
       ),
       change.args[0] === 'recover' && inventoryCard(check, inventoryPages),
-      change.args[0] === 'recover' && proposed.error && dataLossCard(status),
+      change.args[0] === 'recover' && (proposed.error || !change.propose) && dataLossCard(status),
       !!plan?.copies.length && copiesCard(plan, copyPages),
       !!plan?.shards.length && card('Before and after', null, beforeAndAfter(plan, shardPages)),
       !!plan?.moves.length &&

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Outages, failovers and changes, newest first.
+// Outages, failovers, changes, backups and loads, newest first.
 import { h } from '../dom.js';
 import { eventRow, followEvents } from '../events.js';
 import { card, choice, commandLine, empty, failure, pager } from '../widgets.js';
@@ -25,6 +25,7 @@ export function timeline({ signal }) {
             ['FAILOVER', 'Failovers'],
             ['NODE_', 'Nodes'],
             ['WORKFLOW|ORDER|SLOTS', 'Changes'],
+            ['BACKUP|LOAD|FLUSH|SET_ASIDE|DATA_LOST|LOSS_', 'Data'],
           ],
           kinds,
           (value) => (kinds = value),

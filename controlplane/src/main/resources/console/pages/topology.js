@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shards by zone, with lag and in-sync sets.
-import { address, answers, isOnline, isPrimary, onlyIn, owningShards, shardsOf } from '../cluster.js';
+import { address, answers, failurePointsIn, isOnline, isPrimary, onlyIn, owningShards, shardsOf } from '../cluster.js';
 import { h } from '../dom.js';
 import { bytes, count, orUnknown, ranges, words } from '../format.js';
 import { nodeBadges, nodeButtons } from '../node-state.js';
@@ -48,9 +48,9 @@ function zoneCard(status, zone) {
       'p.badges',
       {},
       down > 0 && badge('bad', down === nodes.length ? 'All nodes are down' : `${count(down, 'node')} down`),
-      exposed > 0
-        ? badge('warn', `No copy elsewhere for ${count(exposed, 'shard')}`)
-        : badge(down > 0 ? 'plain' : 'good', 'Every shard has a copy elsewhere'),
+      failurePointsIn(status, zone).length > 0 && badge('warn', 'Its loss would stop the cluster'),
+      // A copy elsewhere is never green, because a failover also needs a majority.
+      exposed > 0 ? badge('warn', `No copy elsewhere for ${count(exposed, 'shard')}`) : badge('plain', 'Every shard has a copy elsewhere'),
     ),
   );
 }

@@ -23,6 +23,9 @@ import {
   table,
 } from '../widgets.js';
 
+/** What monitoring and replication send. OwnCommands.java has the same list. */
+const OWN_COMMANDS = /^(info|cluster|latency|slowlog|hotkeys|config|acl|storedconfig|replconf|psync|hello|auth|client)$/i;
+
 function hotKeys() {
   /** @type {Loaded<Api.Replies['LoadService/Get']>} */
   let result = {};
@@ -68,11 +71,13 @@ function slowCommands(signal) {
   const result = poll(signal, 15_000, () => call('ConsoleService/ListSlowCommands'));
   const paged = pager(8);
   let filter = '';
+  let which = 'data';
   /** @type {'durationMicroseconds' | 'timeMs'} */
   let order = 'durationMicroseconds';
   /** @param {Api.SlowCommand[]} commands */
   const matching = (commands) =>
     commands
+      .filter((slow) => which === 'all' || !OWN_COMMANDS.test(slow.command))
       .filter((slow) => [commandText(slow), slow.address, slow.clientName, slow.clientAddress].join(' ').toLowerCase().includes(filter))
       .sort((a, b) => Number(b[order]) - Number(a[order]));
   return () =>
@@ -83,6 +88,15 @@ function slowCommands(signal) {
         {},
         !may('admin') && muted('Only an admin sees arguments'),
         filterField('Command, node or client', (text) => (filter = text)),
+        choice(
+          'Commands',
+          [
+            ['data', 'Without monitoring'],
+            ['all', 'All'],
+          ],
+          which,
+          (value) => (which = value),
+        ),
         choice(
           'Order',
           [

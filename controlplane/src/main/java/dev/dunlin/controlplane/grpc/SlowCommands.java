@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.protobuf.ByteString;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.controlplane.load.OwnCommands;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.Reply;
@@ -34,20 +35,30 @@ record SlowCommands(NodeClient client, Round round) {
         var answers = round.ask(nodes, node -> read(node, perNode, withArguments)).values();
         return ListSlowCommandsResponse.newBuilder()
                 .addAllCommands(
-                        answers.stream()
-                                .flatMap(answer -> answer.getCommandsList().stream())
-                                .sorted(
-                                        Comparator.comparingLong(
-                                                        SlowCommand::getDurationMicroseconds)
-                                                .reversed())
-                                .limit(COMMANDS_MAX)
-                                .toList())
+                        slowest(
+                                answers.stream()
+                                        .flatMap(answer -> answer.getCommandsList().stream())
+                                        .toList()))
                 .addAllProblems(
                         answers.stream()
                                 .flatMap(answer -> answer.getProblemsList().stream())
                                 .limit(PROBLEMS_MAX)
                                 .toList())
                 .build();
+    }
+
+    /// Monitoring's commands get only the room that the others leave.
+    static List<SlowCommand> slowest(List<SlowCommand> commands) {
+        var slowestFirst =
+                Comparator.comparingLong(SlowCommand::getDurationMicroseconds).reversed();
+        return commands.stream()
+                .sorted(
+                        Comparator.comparing((SlowCommand slow) ->
+                                        OwnCommands.contains(slow.getCommand()))
+                                .thenComparing(slowestFirst))
+                .limit(COMMANDS_MAX)
+                .sorted(slowestFirst)
+                .toList();
     }
 
     private ListSlowCommandsResponse read(HostPort node, int count, boolean withArguments) {

@@ -12,17 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 
 /// Reads how long the commands of a node took, with `LATENCY HISTOGRAM`.
 ///
 /// Thread: any; it asks the node and blocks.
 public final class LatencyReader {
-    /// Monitoring and replication send these. They would hide the clients' commands on a quiet node.
-    private static final Pattern IGNORED =
-            Pattern.compile(
-                    "(info|cluster|latency|slowlog|hotkeys|config|acl|storedconfig|replconf|psync|hello|auth|client)(\\|.*)?");
-
     /// Each refusal is an entry in the node's `ACL LOG`, so the question is not repeated soon.
     private static final long RETRY_NS = TimeUnit.MINUTES.toNanos(10);
 
@@ -61,7 +55,7 @@ public final class LatencyReader {
         histograms
                 .fields()
                 .forEach((command, histogram) -> {
-                    if (!IGNORED.matcher(command).matches()) {
+                    if (!OwnCommands.contains(command)) {
                         List<Reply> pairs =
                                 histogram
                                         .fields()
