@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "events",
         description = {
-            "Show failovers, changes of membership, and who ordered what.",
+            "Show failovers, changes of membership, backups, restores, and who ordered what.",
             "The control plane records these, so this does not work with --seed."
         },
         footer = {
@@ -41,6 +41,7 @@ import picocli.CommandLine.Option;
             "  clusterctl events",
             "  clusterctl events --kind failover --limit 10",
             "  clusterctl events --kind flush       who ran FLUSHALL, and when",
+            "  clusterctl events --kind load        restores, imports and merges",
             "  clusterctl events --watch -o json    one document a line"
         })
 final class EventsCommand implements Callable<Integer> {
@@ -64,7 +65,7 @@ final class EventsCommand implements Callable<Integer> {
             paramLabel = "KIND",
             split = ",",
             description =
-                    "Only these: failover, node-joined, node-left, node-down, node-up, node-restarted, cluster-down, cluster-up, slots-moved, workflow, order, flush, set-aside, data-lost, loss-accepted.")
+                    "Only these: failover, node-joined, node-left, node-down, node-up, node-restarted, cluster-down, cluster-up, slots-moved, workflow, order, flush, set-aside, data-lost, loss-accepted, backup, load.")
     List<String> kinds = new ArrayList<>();
 
     @Mixin CommonOptions common = new CommonOptions();

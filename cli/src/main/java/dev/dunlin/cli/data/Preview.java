@@ -71,6 +71,19 @@ public final class Preview implements Approval {
     }
 
     @Override
+    public Source source() {
+        return new Source(
+                switch (source.kind()) {
+                    case BACKUP, ARCHIVE -> Command.RESTORE;
+                    case FILE, SERVER, FOLLOWED_SERVER -> Command.IMPORT;
+                    case SET_ASIDE -> Command.MERGE;
+                },
+                System.getProperty("user.name", "?"),
+                source.name(),
+                source.time());
+    }
+
+    @Override
     public void show(KeyChanges changes) {
         var view =
                 new PreviewView(source, target, address, changes, question != null, Instant.now());

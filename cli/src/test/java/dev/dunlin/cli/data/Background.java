@@ -59,8 +59,12 @@ final class Background implements Closeable {
 
     /// Sends SIGTERM, and expects success. {@return all that it has printed}
     String stop() throws Exception {
+        return stop(0);
+    }
+
+    String stop(int status) throws Exception {
         process.destroy();
-        return ending(0);
+        return ending(status);
     }
 
     String ending(Integer... statuses) throws Exception {

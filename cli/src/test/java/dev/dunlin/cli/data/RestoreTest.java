@@ -285,6 +285,7 @@ class RestoreTest {
 
             assertThat(cluster.clusterctl(0, "recover", "--from", place, "--yes"))
                     .contains("2 keys of the target stayed");
+            assertThat(cluster.loads().getLast().subject().slots()).isEqualTo("" + SLOT);
 
             assertThat(cluster.contents())
                     .containsOnlyKeys("{b}balance", "{b}list", "{b}moved", "{b}renamed");

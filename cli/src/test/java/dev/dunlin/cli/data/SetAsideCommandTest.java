@@ -4,6 +4,7 @@ package dev.dunlin.cli.data;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.cluster.LoadReport;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;
@@ -81,6 +82,8 @@ class SetAsideCommandTest {
                     .contains("deleted or renamed on purpose")
                     .doesNotContain("an unknown time");
             servers.clusterctl(0, "set-aside", "merge", "--file", fetched, "--replace", "--yes");
+            assertThat(servers.loads().getLast().subject().action())
+                    .isEqualTo(LoadReport.Action.MERGE);
             assertThat(servers.contents()).isEqualTo(before);
         }
     }

@@ -4,6 +4,9 @@ package dev.dunlin.cli.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.backup.run.Resources;
+import dev.dunlin.base.cluster.Info;
+import dev.dunlin.base.cluster.LoadReport;
+import dev.dunlin.base.cluster.ReceivedLoad;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.cli.Cli;
 import dev.dunlin.cli.local.DunlinNode;
@@ -382,6 +385,13 @@ final class TestServers implements Closeable {
             }
         }
         return contents;
+    }
+
+    /// {@return the loads that the first node knows of, oldest first}
+    List<LoadReport> loads() throws IOException {
+        return ReceivedLoad.of(Info.parse(at(0, "INFO", "cluster"))).stream()
+                .map(ReceivedLoad::report)
+                .toList();
     }
 
     void empty() throws IOException {

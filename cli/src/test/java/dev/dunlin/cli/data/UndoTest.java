@@ -3,6 +3,7 @@ package dev.dunlin.cli.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.cluster.LoadReport;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Path;
@@ -90,6 +91,7 @@ class UndoTest {
         }
         assertThat(values).containsExactly("open", "paid", "paid", "again", "new");
         assertThat(shop.run("EXISTS order:queue")).isEqualTo("0");
+        assertThat(shop.loads().getLast().subject().action()).isEqualTo(LoadReport.Action.UNDO);
     }
 
     @Test

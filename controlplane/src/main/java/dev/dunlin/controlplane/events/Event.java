@@ -33,8 +33,14 @@ public record Event(
         FLUSH,
         SET_ASIDE,
         DATA_LOST,
-        LOSS_ACCEPTED
+        LOSS_ACCEPTED,
+        BACKUP,
+        /// A restore, an import or a merge.
+        LOAD
     }
+
+    /// The detail that identifies a report of `clusterctl`, so that it is logged once.
+    static final String REPORT = "report";
 
     /// Users' text, such as a reason, is cut to this length, so that the log stays bounded.
     private static final int CHARS_MAX = 500;

@@ -22,6 +22,7 @@ public final class EventRecorder {
     private final OutageEvents outages;
     private final SetAsideEvents copies;
     private final RestartLossEvents restartLosses;
+    private final ReportedEvents reports;
 
     /// Whether a workflow has started or ended since the last poll.
     private final AtomicBoolean workflowChanged = new AtomicBoolean();
@@ -30,6 +31,7 @@ public final class EventRecorder {
         this.log = log;
         this.unixMs = unixMs;
         this.flushes = new FlushEvents(log);
+        reports = new ReportedEvents(log);
         outages = new OutageEvents(log);
         copies = new SetAsideEvents(log);
         restartLosses = new RestartLossEvents(log);
@@ -54,6 +56,7 @@ public final class EventRecorder {
             }
         }
         flushes.next(snapshot).forEach(log::add);
+        reports.next(snapshot).forEach(log::add);
         copies.next(snapshot).forEach(log::add);
         restartLosses.next(snapshot).forEach(log::add);
         outages.next(snapshot, unixMs.getAsLong()).ifPresent(log::add);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The history of the cluster: failovers, changes of membership, flushes, and workflows with their callers.
+/// The history of the cluster: failovers, changes of membership, flushes, backups, loads, and workflows with their callers.
 ///
 /// Read [EventRecorder] first, which is told what happens; then [SnapshotEvents], which compares two polls; then [EventLog], the file.
 @NullMarked

@@ -254,6 +254,8 @@ public final class SupportBundle {
                             SET_ASIDE,
                             DATA_LOST,
                             LOSS_ACCEPTED,
+                            BACKUP,
+                            LOAD,
                             CLUSTER_DOWN,
                             CLUSTER_UP,
                             WORKFLOW ->

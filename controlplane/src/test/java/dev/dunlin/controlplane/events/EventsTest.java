@@ -3,11 +3,14 @@ package dev.dunlin.controlplane.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.cluster.BackupStatus;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.ClusterNodesParser;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.LoadReport;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.ReceivedLoad;
 import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
@@ -195,6 +198,68 @@ class EventsTest {
                 .containsExactly(
                         "a:1 FLUSHALL by user a,b=c from [::1]:41, 3 times; earlier flushes that were not recorded: 40",
                         "a:1 SWAPDB 0 1 by user a,b=c from [::1]:44");
+    }
+
+    private static Map<String, String> loaded(LoadReport.State state) {
+        var report =
+                new LoadReport(
+                        "1f",
+                        state,
+                        new LoadReport.Subject(
+                                LoadReport.Action.RESTORE, "alice", "/b/1", 5000, "0-2000", true),
+                        new LoadReport.Counts(12, 0, 0, 7, 9, false));
+        return ReceivedLoad.fields(List.of(new ReceivedLoad(report, 9000, "ops", "h:5")));
+    }
+
+    private static ClusterSnapshot reporting(Map<String, String> ofA, Map<String, String> ofB) {
+        return snapshot(Map.of(node(A, null, SlotSet.ALL), ofA, node(B, A, SlotSet.EMPTY), ofB));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "SUCCEEDED   | succeeded: 12 keys written, 7 overwritten, 9 deleted",
+                "FAILED      | failed: up to 12 keys written; planned: 7 overwritten, 9 deleted",
+                "INTERRUPTED | was interrupted: up to 12 keys written; planned: 7 overwritten, 9 deleted"
+            })
+    void givenALoadWhoseEndOneNodeMissed_whenTheControlPlaneRestarts_thenStartAndEndAreLoggedOnce(
+            LoadReport.State end, String outcome) throws Exception {
+        var started = loaded(LoadReport.State.STARTED);
+        var recorder = new EventRecorder(new EventLog(temp), () -> 10_000);
+        recorder.polled(reporting(started, started), false);
+        recorder.polled(reporting(started, loaded(end)), false);
+        var log = new EventLog(temp);
+        new EventRecorder(log, () -> 20_000).polled(reporting(loaded(end), started), false);
+
+        String origin = "; by alice as user ops from h:5; source: /b/1, as of 1970-01-01T00:00:05Z";
+        assertThat(texts(log))
+                .containsExactly(
+                        "cluster restore of slots 0-2000 started; planned: 7 overwritten, 9 deleted"
+                                + origin,
+                        "cluster restore of slots 0-2000 " + outcome + origin);
+        assertThat(log.latest(_ -> true, 1).getFirst().details())
+                .containsEntry("state", end.name())
+                .containsEntry("deleted", "9");
+    }
+
+    @Test
+    void givenABackupAndALaterFailure_whenPolledAgain_thenEachIsLoggedOnceWithItsTime()
+            throws Exception {
+        var made = Map.of(BackupStatus.MADE_FIELD, "7", BackupStatus.PLACE_FIELD, "/b");
+        var failed = new HashMap<>(made);
+        failed.put(BackupStatus.FAILED_FIELD, "8");
+        new EventRecorder(new EventLog(temp), () -> 10_000).polled(reporting(made, made), false);
+        var log = new EventLog(temp);
+        new EventRecorder(log, () -> 20_000).polled(reporting(made, failed), false);
+
+        assertThat(texts(log))
+                .containsExactly(
+                        "cluster was backed up to /b",
+                        "cluster was not backed up: the backup failed or is partial");
+        assertThat(log.latest(_ -> true, 9))
+                .extracting(Event::unixMs)
+                .containsExactly(7000L, 8000L);
     }
 
     /// @param losses the count in the record of a lossless shard; null for an async one

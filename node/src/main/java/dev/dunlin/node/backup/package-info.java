@@ -3,7 +3,7 @@
 ///
 /// [HeldSlots] has the slots that wait for a backup, and [LastBackup] the result of the last one that was made.
 /// [KnownCopies] and [DataTime] have what a recovery needs to find the newest copy. [RestartLosses] notices lost files.
-/// [StateFiles] writes what no reply waits for.
+/// [RecentLoads] has the latest restores and imports. [StateFiles] writes what no reply waits for.
 @NullMarked
 package dev.dunlin.node.backup;
 

@@ -6,6 +6,7 @@ import dev.dunlin.node.backup.DataTime;
 import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.backup.KnownCopies;
 import dev.dunlin.node.backup.LastBackup;
+import dev.dunlin.node.backup.RecentLoads;
 import dev.dunlin.node.backup.RestartLosses;
 import dev.dunlin.node.backup.ServiceReports;
 import dev.dunlin.node.cluster.ClusterMember;
@@ -193,6 +194,8 @@ public interface NodeServices {
     KnownCopies knownCopies();
 
     ServiceReports serviceReports();
+
+    RecentLoads recentLoads();
 
     DataTime dataTime();
 

@@ -7,6 +7,7 @@ import dev.dunlin.node.backup.DataTime;
 import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.backup.KnownCopies;
 import dev.dunlin.node.backup.LastBackup;
+import dev.dunlin.node.backup.RecentLoads;
 import dev.dunlin.node.backup.RestartLosses;
 import dev.dunlin.node.backup.ServiceReports;
 import dev.dunlin.node.backup.StateFiles;
@@ -114,6 +115,7 @@ final class NodeParts {
     final LastBackup lastBackup;
     final KnownCopies knownCopies;
     final ServiceReports serviceReports;
+    final RecentLoads recentLoads;
     final DataTime dataTime;
     final RestartLosses restartLosses;
     final HotSettings hotSettings;
@@ -229,6 +231,7 @@ final class NodeParts {
         stateFiles = new StateFiles(background, this::offer);
         lastBackup = new LastBackup(settings, stateFiles);
         knownCopies = new KnownCopies(settings, stateFiles, wallClock::millis);
+        recentLoads = new RecentLoads(settings, stateFiles);
         serviceReports = new ServiceReports(settings, stateFiles, wallClock::millis);
         dataTime = new DataTime(settings, stateFiles);
         restartLosses = new RestartLosses(settings, stateFiles, wallClock::millis);

@@ -6,6 +6,7 @@ import dev.dunlin.node.backup.DataTime;
 import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.backup.KnownCopies;
 import dev.dunlin.node.backup.LastBackup;
+import dev.dunlin.node.backup.RecentLoads;
 import dev.dunlin.node.backup.RestartLosses;
 import dev.dunlin.node.backup.ServiceReports;
 import dev.dunlin.node.cluster.ClusterMember;
@@ -267,6 +268,11 @@ final class WiredServices implements NodeServices {
     @Override
     public KnownCopies knownCopies() {
         return parts.knownCopies;
+    }
+
+    @Override
+    public RecentLoads recentLoads() {
+        return parts.recentLoads;
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.dunlin.node.backup.DataTime;
 import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.backup.KnownCopies;
 import dev.dunlin.node.backup.LastBackup;
+import dev.dunlin.node.backup.RecentLoads;
 import dev.dunlin.node.backup.RestartLosses;
 import dev.dunlin.node.backup.ServiceReports;
 import dev.dunlin.node.cluster.ClusterMember;
@@ -236,6 +237,11 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
 
     @Override
     public KnownCopies knownCopies() {
+        throw new UnsupportedOperationException("a harness has no files");
+    }
+
+    @Override
+    public RecentLoads recentLoads() {
         throw new UnsupportedOperationException("a harness has no files");
     }
 

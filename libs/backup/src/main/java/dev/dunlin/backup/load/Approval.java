@@ -2,10 +2,25 @@
 package dev.dunlin.backup.load;
 
 import java.io.IOException;
+import java.time.Instant;
+import java.util.Optional;
 
 /// The user's part in a load. Each way to start a load takes one, and the check that must precede all writes ends in
 /// [#show] (ADR 58).
 public interface Approval {
+    enum Command {
+        RESTORE,
+        IMPORT,
+        MERGE
+    }
+
+    /// Who loads what, for the cluster's events.
+    ///
+    /// @param time up to when the source has the writes; empty if that is not known
+    record Source(Command command, String caller, String name, Optional<Instant> time) {}
+
+    Source source();
+
     /// Called in a dry run too.
     void show(KeyChanges changes) throws IOException;
 

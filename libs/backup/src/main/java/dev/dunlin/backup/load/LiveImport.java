@@ -93,6 +93,10 @@ public final class LiveImport {
 
     /// Same, and copies changed keys again until `end` is due. Throws unless the target has every write.
     public Scanned scanAndFollow(Cutover end) throws IOException {
+        return load.recorder().record(() -> scanUntil(end));
+    }
+
+    private Scanned scanUntil(Cutover end) throws IOException {
         Target target = load.target();
         requireApart(target);
         var coverage = new ScanCoverage(source, progress);
@@ -108,7 +112,7 @@ public final class LiveImport {
                 throw gap.orElseThrow();
             }
             // TTLs need no hold, because each copy of a key is whole.
-            pass = load.prepare(data.approved());
+            pass = load.prepare(load.approved(data));
             verdict = new ScanFollow(shards, copied, load, pass, progress).run(inputs, end);
         }
         return Scanned.of(conclude(pass, verdict), verdict);
@@ -116,6 +120,10 @@ public final class LiveImport {
 
     /// Copies the data, and then all writes until `end` is due.
     public LoadCounts follow(Cutover end) throws IOException {
+        return load.recorder().record(() -> followUntil(end));
+    }
+
+    private LoadCounts followUntil(Cutover end) throws IOException {
         Target target = load.target();
         requireApart(target);
         source.learnMembers();
@@ -139,7 +147,7 @@ public final class LiveImport {
                                     start(threads, () -> input.receiveWrites(source, progress));
                                     start(threads, input::acknowledge);
                                 });
-                Pass trial = load.checkToFollow(target, inputs, approval).approved();
+                Pass trial = load.approved(load.checkToFollow(target, inputs, approval));
                 pause(Duration.ZERO);
                 pass = load.prepareForLog(trial, expiry);
                 expiry.advance(began);

@@ -50,6 +50,7 @@ public final class Load {
     private final Servers servers;
     private final LoadOptions options;
     private final Progress progress;
+    private final LoadRecorder recorder;
     private State state = State.UNCHANGED;
     private long evictedBefore;
     private long flushesBefore;
@@ -60,6 +61,11 @@ public final class Load {
         this.servers = servers;
         this.options = options;
         this.progress = progress;
+        recorder = new LoadRecorder(servers, progress);
+    }
+
+    LoadRecorder recorder() {
+        return recorder;
     }
 
     public State state() {
@@ -93,19 +99,24 @@ public final class Load {
 
     /// Same, for inputs that have passed the check.
     LoadCounts run(Checked data) throws IOException {
+        return options.dryRun() ? data.trial().tally() : recorder.record(() -> importChecked(data));
+    }
+
+    private LoadCounts importChecked(Checked data) throws IOException {
         Pass trial = data.trial();
         // Nobody is asked if no key is missing, so one that is deleted meanwhile must not return.
         boolean addsNothing =
                 options.existing() == LoadOptions.Existing.KEEP
                         && data.changes().keys().added().isNone();
-        if (options.dryRun() || addsNothing) {
-            return trial.tally();
+        if (addsNothing) {
+            recorder.start(data.approval().source(), trial.target(), data.changes());
+            return recorder.counting(trial.tally());
         }
         try (var expiry = new ExpiryHold()) {
             Pass pass =
                     trial.tally().commands().sum() > 0
-                            ? prepareForLog(data.approved(), expiry)
-                            : prepare(data.approved());
+                            ? prepareForLog(approved(data), expiry)
+                            : prepare(approved(data));
             write(pass, data);
             expiry.requireUnbroken();
             confirm(pass);
@@ -135,7 +146,14 @@ public final class Load {
         if (options.dryRun()) {
             return data.trial().tally();
         }
-        Pass trial = data.approved();
+        if (log.stream().anyMatch(Input::undoesWrites)) {
+            recorder.undoes();
+        }
+        return recorder.record(() -> restoreChecked(data, holds));
+    }
+
+    private LoadCounts restoreChecked(Checked data, boolean holds) throws IOException {
+        Pass trial = approved(data);
         Pass pass = holds ? prepareHeld(trial) : prepare(trial);
         write(pass, data);
         confirm(pass);
@@ -165,12 +183,13 @@ public final class Load {
             List<? extends Input> log,
             Pass trial,
             KeyChanges changes,
-            Approval approval) {
-        /// {@return the trial} Throws unless the user agrees.
-        Pass approved() {
-            approval.require(changes);
-            return trial;
-        }
+            Approval approval) {}
+
+    /// {@return the trial} Throws unless the user agrees. The load begins here, so call it within [LoadRecorder#record].
+    Pass approved(Checked data) throws IOException {
+        data.approval().require(data.changes());
+        recorder.start(data.approval().source(), data.trial().target(), data.changes());
+        return data.trial();
     }
 
     /// Checks a backup with its log. If the target cannot replay the log by itself and unseen, a temporary node does.
@@ -452,12 +471,13 @@ public final class Load {
                 trial.alone(),
                 log,
                 times,
-                trial.tally()
-                        .forWriting(what -> {
-                            if (!trial.tally().omissions().has(what)) {
-                                warnOfOmission(what);
-                            }
-                        }));
+                recorder.counting(
+                        trial.tally()
+                                .forWriting(what -> {
+                                    if (!trial.tally().omissions().has(what)) {
+                                        warnOfOmission(what);
+                                    }
+                                })));
     }
 
     /// Throws if the target may have lost what it has acknowledged.

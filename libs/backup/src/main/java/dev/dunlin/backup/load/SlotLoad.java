@@ -133,6 +133,11 @@ public final class SlotLoad {
     ///
     /// @param inputs the same as for [#check], like `log`
     public LoadCounts write(List<Input> inputs, List<? extends Input> log) throws IOException {
+        return load.recorder().record(() -> replaceKeys(inputs, log));
+    }
+
+    private LoadCounts replaceKeys(List<Input> inputs, List<? extends Input> log)
+            throws IOException {
         List<Shard> shards = servers.withRetries(progress, this::owners);
         SlotSet migrated = migratedTo(shards);
         Load.Checked data = Objects.requireNonNull(checked, "the check comes first");
@@ -140,7 +145,7 @@ public final class SlotLoad {
             kept = kept.union(migrated);
             data = checked(inputs, log, data.approval());
         }
-        Pass trial = data.approved();
+        Pass trial = load.approved(data);
         var target =
                 new Target(
                         servers,
@@ -155,7 +160,7 @@ public final class SlotLoad {
                         trial.alone(),
                         trial.log(),
                         null,
-                        trial.tally().forWriting(_ -> {}));
+                        load.recorder().counting(trial.tally().forWriting(_ -> {})));
         target.clear();
         load.write(pass, data);
         if (!servers.withRetries(progress, this::owners).equals(shards)) {

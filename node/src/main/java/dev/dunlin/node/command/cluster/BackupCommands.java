@@ -3,6 +3,8 @@ package dev.dunlin.node.command.cluster;
 
 import dev.dunlin.base.cluster.BackupStatus;
 import dev.dunlin.base.cluster.KnownCopy;
+import dev.dunlin.base.cluster.LoadReport;
+import dev.dunlin.base.cluster.ReceivedLoad;
 import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.service.ServiceReport;
@@ -13,6 +15,7 @@ import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 
 /// What `clusterctl` tells a node about backups (ADR 58).
 ///
@@ -20,6 +23,7 @@ import java.io.IOException;
 /// CLUSTER DURABILITY HOLD-SLOTS serial slots [RESTORE]   as "0-99 120"; an empty text releases them
 /// CLUSTER DURABILITY LOAD-SLOTS serial                   this connection may use the held slots
 /// CLUSTER DURABILITY RESTORED slots unix-ms kept-keys    they were loaded from a copy of that time (ADR 72)
+/// CLUSTER DURABILITY REPORT-LOAD text                    a restore, an import or a merge, as a LoadReport (ADR 119)
 /// REPLCONF dunlin-backup-made unix-time place place
 /// REPLCONF dunlin-backup-failed unix-time
 /// REPLCONF dunlin-copy text                      a backup or an archive, as a KnownCopy
@@ -51,6 +55,19 @@ final class BackupCommands {
         long keptKeys = args.longAt(5);
         CommandException.check(keptKeys >= 0, RespError.SYNTAX);
         ctx.services().restartLosses().restored(slots(args, 3), positive(args, 4), keptKeys);
+        reply.ok();
+    }
+
+    static void reportLoad(CommandContext ctx, Args args, ReplyWriter reply) {
+        CommandException.check(args.bytes(3) <= LoadReport.TEXT_BYTES_MAX, RespError.SYNTAX);
+        byte[] user = ctx.client().user().getBytes(StandardCharsets.ISO_8859_1);
+        var load =
+                new ReceivedLoad(
+                        FeedCommands.parsed(args, 3, LoadReport::parse),
+                        ctx.unixMs(),
+                        new String(user, StandardCharsets.UTF_8),
+                        ctx.client().link().peerAddress());
+        ctx.services().recentLoads().add(load);
         reply.ok();
     }
 
@@ -128,6 +145,7 @@ final class BackupCommands {
         ctx.services().knownCopies().forget();
         ctx.services().restartLosses().forget();
         ctx.services().serviceReports().forget();
+        ctx.services().recentLoads().forget();
         store(ctx, HoldState.NONE);
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.cluster;
 
+import dev.dunlin.base.cluster.LoadReport;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
@@ -19,7 +20,7 @@ import java.nio.charset.StandardCharsets;
 ///
 /// `DURABILITY STATUS | LOSSLESS [MIN-COPIES n] | ASYNC | RELEASE node-id | DECLARE-LOST node-id | ACCEPT-LOSS`
 ///
-/// [BackupCommands] has HOLD-SLOTS, LOAD-SLOTS and RESTORED. ACCEPT-RESTART-LOSS gives up what this node has lost in restarts (ADR 72).
+/// [BackupCommands] has HOLD-SLOTS, LOAD-SLOTS, RESTORED and REPORT-LOAD. ACCEPT-RESTART-LOSS gives up what this node has lost in restarts (ADR 72).
 ///
 /// Thread: handlers run on the node's loop.
 final class DurabilityCommands {
@@ -51,6 +52,8 @@ final class DurabilityCommands {
             BackupCommands.loadSlots(ctx, args, reply);
         } else if (args.count() == 6 && args.is(2, "restored")) {
             BackupCommands.restored(ctx, args, reply);
+        } else if (args.count() == 4 && args.is(2, LoadReport.OPTION)) {
+            BackupCommands.reportLoad(ctx, args, reply);
         } else if (args.count() == 3 && args.is(2, "accept-restart-loss")) {
             ctx.services().restartLosses().accept();
             reply.ok();

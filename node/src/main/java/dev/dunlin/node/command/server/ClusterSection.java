@@ -44,6 +44,7 @@ public final class ClusterSection {
                 .fields(member == null ? Map.of() : services.knownCopies().fields(member.view()))
                 .fields(services.restartLosses().fields())
                 .fields(serviceReports(services, feed).fields())
+                .fields(services.recentLoads().fields())
                 .fields(feed.fields())
                 .fields(services.storedConfiguration().directiveSources())
                 .fields(services.observation().promotions().fields(ctx.steadyMs()))
