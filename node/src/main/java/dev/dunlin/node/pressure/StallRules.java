@@ -29,6 +29,9 @@ final class StallRules {
     private long stalledSinceMs = NOT_STALLED;
     private boolean awaitsOvertakers;
 
+    /// As of the last time that clients lacked room.
+    private Holdings holdings = new Holdings(0, 0, 0, 0);
+
     StallRules(Overtakers overtakers) {
         this.overtakers = overtakers;
     }
@@ -36,7 +39,7 @@ final class StallRules {
     /// {@return whether a demand fits if it ignores its mark and its turn}
     ///
     /// A client that holds input may take the reserve, because it can free that input only by finishing. A reply may not, except for the
-    /// part that overtakers hold.
+    /// part that clients behind it hold.
     boolean fitsBeyondMark(Place place, Demand demand, PressureRules rules) {
         return demand.isQuick() || missingBytes(place, demand, rules) <= 0;
     }
@@ -45,7 +48,11 @@ final class StallRules {
         long keptBytes =
                 place.inputBytes > 0
                         ? 0
-                        : Math.max(0, rules.reserveBytes() - overtakers.bytesBeside(place));
+                        : Math.max(
+                                0,
+                                rules.reserveBytes()
+                                        - overtakers.bytesBeside(place)
+                                        - holdings.unaskedBytes());
         return rules.takenBytes() + demand.bytes() + keptBytes - rules.roomBytes();
     }
 
@@ -64,28 +71,18 @@ final class StallRules {
             ended();
             return;
         }
-        long freeingBytes = 0;
-        long overtakingBytes = 0;
-        long messageBytes = 0;
-        for (Place place : meter.places()) {
-            messageBytes += place.holder.messageBytes();
-            if (overtakers.contains(place)) {
-                overtakingBytes += freeingBytes(place);
-            } else {
-                freeingBytes += freeingBytes(place);
-            }
-        }
+        holdings = Holdings.of(meter.places(), overtakers);
         PressureRules rules = meter.rules(0, 0);
-        if (freeingBytes > rules.negligibleBytes()) {
+        if (holdings.freeingBytes() > rules.negligibleBytes()) {
             ended();
             return;
         }
-        if (resolveSized(blocked, meter, overtakingBytes, messageBytes, resume)
-                || overtakingBytes > rules.negligibleBytes()
-                || messageBytes > rules.reserveBytes()) {
+        if (resolveSized(blocked, meter, resume)
+                || holdings.overtakingBytes() > rules.negligibleBytes()
+                || holdings.messageBytes() > rules.reserveBytes()) {
             return;
         }
-        long takenBytesMax = rules.takenBytes() + rules.negligibleBytes() - freeingBytes;
+        long takenBytesMax = rules.takenBytes() + rules.negligibleBytes() - holdings.freeingBytes();
         for (Place place : blocked.quick) {
             if (place.demand != null && meter.rules(0, 0).takenBytes() <= takenBytesMax) {
                 resume.accept(place, Turn.BEYOND_MARK);
@@ -93,32 +90,11 @@ final class StallRules {
         }
     }
 
-    /// {@return what a client will free without getting more first} Messages do not count, because more may follow for ever.
-    private static long freeingBytes(Place place) {
-        if (place.demand != null
-                && (place.backlogBytes > 0 || place.holder.stuckMs() >= Place.NOT_READING_MS_MIN)) {
-            // It reads only after it has sent the rest of its pipeline.
-            return 0;
-        }
-        long replyBytes = place.holder.unreadBytes() - place.holder.messageBytes();
-        boolean sends =
-                place.inputBytes > 0
-                        && place.demand == null
-                        && place.holder.stuckMs() <= UnfinishedInput.IDLE_MS_MAX;
-        return replyBytes + (sends ? place.inputBytes : 0);
-    }
-
     /// {@return whether a client was resumed}
-    ///
-    /// @param overtakingBytes what overtakers are freeing
-    private boolean resolveSized(
-            Blocked blocked,
-            Meter meter,
-            long overtakingBytes,
-            long messageBytes,
-            BiConsumer<Place, Turn> resume) {
+    private boolean resolveSized(Blocked blocked, Meter meter, BiConsumer<Place, Turn> resume) {
         PressureRules rules = meter.rules(0, 0);
-        List<Place> candidates = candidates(blocked, meter, messageBytes);
+        List<Place> candidates = candidates(blocked, meter);
+        awaitsOvertakers = false;
         for (Place place : candidates) {
             long missingBytes = missingBytes(place, requireNonNull(place.demand), rules);
             if (missingBytes <= 0) {
@@ -126,14 +102,17 @@ final class StallRules {
                 resume.accept(place, Turn.BEYOND_MARK);
                 return true;
             }
-            long creditedBytes = place.inputBytes > 0 ? 0 : rules.reserveBytes();
-            if (missingBytes <= overtakingBytes - creditedBytes) {
+            long creditedBytes =
+                    place.inputBytes > 0 ? 0 : rules.reserveBytes() - holdings.unaskedBytes();
+            if (missingBytes <= holdings.overtakingBytes() - creditedBytes) {
                 ended();
                 awaitsOvertakers = true;
                 return false;
             }
+            if (missingBytes <= holdings.freeingBytes()) {
+                break;
+            }
         }
-        awaitsOvertakers = false;
         if (candidates.isEmpty()) {
             ended();
             return false;
@@ -158,7 +137,7 @@ final class StallRules {
     ///
     /// At first only the largest input may grow, because memory that went to another might keep both from finishing. The others
     /// follow when neither the log nor subscribers seem to make room for it.
-    private List<Place> candidates(Blocked blocked, Meter meter, long messageBytes) {
+    private List<Place> candidates(Blocked blocked, Meter meter) {
         List<Place> waiting =
                 Stream.concat(blocked.sized.stream(), blocked.behindInput.stream())
                         .filter(place -> place.demand != null)
@@ -170,7 +149,7 @@ final class StallRules {
         boolean othersMayGrow =
                 meter.nowMs() - largest.waitsSinceMs > STALLED_MS_MAX / 2
                         && missingBytes(largest, requireNonNull(largest.demand), meter.rules(0, 0))
-                                > messageBytes;
+                                > holdings.messageBytes();
         List<Place> candidates = new ArrayList<>();
         Place first = waiting.getFirst();
         if (!wantsInput(first) || largest.inputBytes == 0) {
