@@ -226,8 +226,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         return takesCommands() && isReading() ? processor.steadyMs() - activeAtMs : 0;
     }
 
-    /// Passes a buffer to [#receive], and releases it.
+    /// Takes back what [BusyClients] has kept, and releases the buffer.
     void read(ByteBuf received) {
+        reading(true);
         try {
             receive(received.memoryAddress() + received.readerIndex(), received.readableBytes());
         } finally {

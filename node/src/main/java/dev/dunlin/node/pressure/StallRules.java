@@ -103,7 +103,9 @@ final class StallRules {
                 return true;
             }
             long creditedBytes =
-                    place.inputBytes > 0 ? 0 : rules.reserveBytes() - holdings.unaskedBytes();
+                    place.inputBytes > 0
+                            ? 0
+                            : Math.max(0, rules.reserveBytes() - holdings.unaskedBytes());
             if (missingBytes <= holdings.overtakingBytes() - creditedBytes) {
                 ended();
                 awaitsOvertakers = true;
