@@ -32,6 +32,7 @@ class ArchitectureTest {
                                     .and(not(resideInAPackage("dev.dunlin.controlplane.v1..")))
                                     // Data goes from and to the nodes without a control plane.
                                     .and(not(resideInAPackage("dev.dunlin.backup..")))
+                                    .and(not(resideInAPackage("dev.dunlin.base.retention")))
                                     // Both ends read their files of secrets in the same way.
                                     .and(not(resideInAPackage("dev.dunlin.base.secrets")))
                                     .and(not(resideInAPackage("dev.dunlin.base.file")))
