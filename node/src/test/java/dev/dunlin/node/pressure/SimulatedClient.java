@@ -56,6 +56,7 @@ final class SimulatedClient implements Holder {
     private long tookAtMs;
     private long sentAtMs;
     private boolean isHeld;
+    private boolean isRefused;
     private boolean isReading = true;
     boolean isGone;
 
@@ -182,7 +183,8 @@ final class SimulatedClient implements Holder {
             }
             isHeld = !mayRun(step, batchBytes);
             if (!isHeld) {
-                batchBytes += step.replyBytes();
+                batchBytes += isRefused ? 0 : step.replyBytes();
+                isRefused = false;
                 keptBytes -= step.requestBytes();
                 next++;
                 ranAtMs = node.nowMs();
@@ -226,7 +228,7 @@ final class SimulatedClient implements Holder {
     }
 
     private boolean mayReplyInParts(long batchBytes, long bytes) {
-        for (long written = 0; written < bytes; ) {
+        for (long written = 0; written < bytes && !isRefused; ) {
             long part = Math.min(bytes - written, Math.max(16 << 10, written / 16));
             if (!mayReply(batchBytes, written, part)) {
                 return false;
@@ -269,6 +271,7 @@ final class SimulatedClient implements Holder {
         if (answer == Answer.REFUSE && plan.isHealthy() && bytes <= bytesMax) {
             fail("a command within the limits is refused: " + this);
         }
+        isRefused = answer == Answer.REFUSE;
         return answer != Answer.WAIT;
     }
 
