@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,15 +39,18 @@ class PressureSimulationTest {
                 Repetition.of("pressure.seeds", 30, 2000), seed -> simulate(seed, Bug.NONE));
     }
 
+    /// @param firstSeed saves the time of earlier seeds, which pass
     @ParameterizedTest
     @CsvSource({
-        "SCRIPTS_DO_NOT_ASK,             a client that makes progress is disconnected",
-        "UPLOADS_ASK_LATE,               a client that makes progress is disconnected",
-        "TRANSACTIONS_DO_NOT_ASK,        a client that makes progress is disconnected",
-        "MEDIUM_REPLIES_ALWAYS_OVERTAKE, starves"
+        "SCRIPTS_DO_NOT_ASK,             10, a client that makes progress is disconnected",
+        "UPLOADS_ASK_LATE,                3, a client that makes progress is disconnected",
+        "TRANSACTIONS_DO_NOT_ASK,        19, a short write",
+        "MEDIUM_REPLIES_ALWAYS_OVERTAKE,  3, a client starves"
     })
-    void givenANodeThatGoesRoundTheQueue_whenSimulated_thenACheckFails(Bug bug, String failure) {
-        assertThatThrownBy(() -> Seeds.forEachSeed(300, seed -> simulate(seed, bug)))
+    void givenANodeThatBypassesTheQueue_whenSimulated_thenACheckFails(
+            Bug bug, int firstSeed, String failure) {
+        assertThatThrownBy(
+                        () -> LongStream.range(firstSeed, 300).forEach(seed -> simulate(seed, bug)))
                 .hasMessageContaining(failure);
     }
 

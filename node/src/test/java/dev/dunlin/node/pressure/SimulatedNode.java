@@ -22,7 +22,7 @@ final class SimulatedNode implements Meter {
     /// A node serves its queue about once in a millisecond.
     private static final int SERVES_PER_STEP = 10;
 
-    /// Ways in which a node could go round the queue. The checks must notice each.
+    /// Ways in which a node could bypass the queue. The checks must notice each.
     enum Bug {
         NONE,
         SCRIPTS_DO_NOT_ASK,
