@@ -29,21 +29,34 @@ public record CheckReport(
                 new StringBuilder(
                         "Checked "
                                 + Words.printable(String.join(", ", sources))
-                                + ". Nothing was changed.\n");
+                                + ". Nothing was written.\n");
         Map<String, Object> status = Document.map("obstacles", obstacles, "warnings", warnings);
         if (facts != null) {
             describe(facts, text, status);
         }
         list(text, "Warnings", warnings);
         list(text, "Would not carry over", obstacles);
-        text.append(
-                obstacles.isEmpty()
-                        ? "\nNo obstacle was found.\n"
-                        : "\nFound " + Words.count(obstacles.size(), "obstacle") + ".\n");
+        text.append('\n').append(conclusion()).append('\n');
         var document = Document.of("ImportCheck");
         document.put("spec", Document.map("sources", sources));
         document.put("status", status);
         return new Results.Result(text.toString(), document);
+    }
+
+    /// The check does not know the target, so a setting that it needs is a condition, and no obstacle.
+    private String conclusion() {
+        String found = "Found " + Words.count(obstacles.size(), "obstacle") + ".";
+        if (facts == null || databasesNeeded(facts) == 1) {
+            return obstacles.isEmpty() ? "No obstacle was found." : found;
+        }
+        return (obstacles.isEmpty() ? "The data carries over on one condition." : found)
+                + " If the target is a cluster, even of one shard, start it with cluster-databases "
+                + databasesNeeded(facts)
+                + " or more, or import one database with --database N.";
+    }
+
+    private static long databasesNeeded(Survey.Facts data) {
+        return data.databases().isEmpty() ? 1 : data.databases().last() + 1L;
     }
 
     private void describe(Survey.Facts data, StringBuilder text, Map<String, Object> status) {
@@ -104,10 +117,10 @@ public record CheckReport(
         if (!sharded) {
             changes.add("your applications use cluster clients");
         }
-        if (!data.databases().isEmpty() && data.databases().last() > 0) {
+        if (databasesNeeded(data) > 1) {
             changes.add(
                     "the cluster has cluster-databases "
-                            + (data.databases().last() + 1)
+                            + databasesNeeded(data)
                             + ", and its clients can select a database");
         }
         if (data.crossSlotWrites() > 0 && !sharded) {

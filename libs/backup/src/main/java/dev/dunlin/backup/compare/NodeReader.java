@@ -179,7 +179,7 @@ final class NodeReader implements Closeable {
                 item.result = inParts(item, horizonMs);
             } else if (item.bytes > wholeBytesMax) {
                 item.result = unread(item, "it is larger than --whole-value-limit", horizonMs);
-            } else if (!link.allowsWhole(item.bytes)) {
+            } else if (!link.admitWhole(item.bytes)) {
                 item.result = unread(item, "it is larger than the server's free memory", horizonMs);
             } else {
                 whole.add(item);

@@ -105,6 +105,8 @@ final class KeyScan {
                         return true;
                     });
         }
+        // Evictions by the last pipelines would go unreported.
+        source.observe();
         return functions;
     }
 
@@ -197,19 +199,26 @@ final class KeyScan {
 
     /// Finds the sizes of the keys. Without them, it at least finds the absent ones if those are likely to be most.
     private void probe(List<Key> keys, boolean mostlyAbsent) throws IOException {
-        Step readSize = key -> key.bytes = sizes.of(source.reply());
         if (sizes.areShown()) {
-            pipeline(keys, key -> sizes.sendEstimate(key.name), readSize);
+            pipeline(keys, key -> sizes.sendEstimate(key.name), this::readSize);
             for (List<Key> doubtful :
                     ReadBudgetRules.groups(
                             keys.stream().filter(key -> ValueSizes.needsCount(key.bytes)).toList(),
                             key -> key.bytes,
                             ValueSizes.COUNTED_BYTES_MAX)) {
-                pipeline(doubtful, key -> sizes.sendCount(key.name), readSize);
+                count(doubtful);
             }
         } else if (mostlyAbsent) {
             findAbsent(keys);
         }
+    }
+
+    private void count(List<Key> keys) throws IOException {
+        pipeline(keys, key -> sizes.sendCount(key.name), this::readSize);
+    }
+
+    private void readSize(Key key) throws IOException {
+        key.bytes = sizes.of(source.reply());
     }
 
     private void findAbsent(List<Key> keys) throws IOException {
@@ -223,21 +232,31 @@ final class KeyScan {
                 });
     }
 
-    private void requireRoom(Key key) throws BackupException {
-        if (!source.allowsWhole(key.bytes)) {
+    /// An estimate can be far off in both directions, so it does not decide. Counting takes less time than the DUMP.
+    private void requireRoom(Key key) throws IOException {
+        if (key.bytes > ValueSizes.COUNTED_BYTES_MAX && source.rules().isLimited()) {
+            count(List.of(key));
+        }
+        if (!source.admitWhole(key.bytes)) {
             throw new BackupException(
                     BackupException.Kind.PRECONDITION,
                     "the key "
                             + CommandText.shown(key.name)
                             + " takes "
-                            + (key.bytes >> 20)
-                            + " MiB, and "
+                            + size(key.bytes)
+                            + ", and "
                             + link.address()
                             + " has only "
-                            + (source.rules().freeBytes() >> 20)
-                            + " MiB free below its maxmemory. The reply to DUMP could make it evict keys or refuse writes",
-                    "raise the source's maxmemory, or import an RDB file that the service has exported; to take the risk, import with --skip-memory-check");
+                            + size(source.rules().freeBytes())
+                            + " free below its maxmemory. The reply to DUMP could make it evict keys or refuse writes",
+                    "raise the source's maxmemory until "
+                            + size(key.bytes * 3 / 2)
+                            + " are free, or import an RDB file that the service has exported; to take the risk, import with --skip-memory-check");
         }
+    }
+
+    private static String size(long bytes) {
+        return bytes < 10 << 20 ? (bytes >> 10) + " KiB" : (bytes >> 20) + " MiB";
     }
 
     /// {@return the size of the payloads} It also adds each to `payloadBytes`.

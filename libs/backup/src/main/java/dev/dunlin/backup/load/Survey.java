@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 
 /// Finds what of a source's data and commands would not carry over, for `clusterctl import --check`. It runs the check of an import
@@ -52,7 +53,10 @@ public final class Survey {
     private final SortedSet<String> multiKeyCommands = new TreeSet<>();
     private final SortedSet<String> missingCommands = new TreeSet<>();
     private final SortedSet<String> indexes = new TreeSet<>();
-    private final SortedSet<String> warnings = new TreeSet<>();
+
+    /// The threads of a scan add to them.
+    private final SortedSet<String> warnings = new ConcurrentSkipListSet<>();
+
     private @Nullable String noTracking;
     private boolean complete = true;
 
@@ -102,7 +106,7 @@ public final class Survey {
         try (var open = new Resources()) {
             if (scan) {
                 var coverage = new ScanCoverage(source, progress);
-                var budget = ReadBudget.of(progress, false);
+                var budget = new ReadBudget(warnings::add, false);
                 read(SourceScan.download(source, budget, scratch, open, progress).inputs());
                 if (complete) {
                     coverage.check(pass).ifPresent(this::note);
@@ -160,7 +164,7 @@ public final class Survey {
         return Optional.ofNullable(noTracking);
     }
 
-    /// {@return what does not stop the move, but limits a rollback}
+    /// {@return what does not stop the move, but limits a rollback or burdens the source}
     public List<String> warnings() {
         return List.copyOf(warnings);
     }

@@ -36,9 +36,7 @@ public final class BudgetedLink {
         this.link = link;
         this.budget = budget;
         boolean touches = link.attempt("CLIENT", "NO-TOUCH", "ON") instanceof Link.Refusal;
-        askForInfo();
-        link.flush();
-        if (ReadBudgetRules.evictsByUse(readInfo()) && touches) {
+        if (ReadBudgetRules.evictsByUse(observe()) && touches) {
             budget.warn(
                     "a server refuses CLIENT NO-TOUCH, so its LRU or LFU eviction counts each key that is read as used;"
                             + " from Redis 7.2 on, give the user the right +client|no-touch");
@@ -58,9 +56,23 @@ public final class BudgetedLink {
         return budget;
     }
 
-    /// {@return whether a value of this size in memory may be read whole}
-    public boolean allowsWhole(long bytes) {
-        return budget.allowsAnyValue() || rules.allowsWhole(bytes);
+    /// {@return whether a value of this size in memory may be read whole} It warns if the server may notice that.
+    public boolean admitWhole(long bytes) {
+        boolean allowed = budget.allowsAnyValue() || rules.allowsWhole(bytes);
+        if (allowed && !rules.hasRoomFor(bytes)) {
+            budget.warn(
+                    link.address()
+                            + " has no room for its larger values below its maxmemory, so reading one can make it evict keys or"
+                            + " refuse writes; to avoid that, raise its maxmemory");
+        }
+        return allowed;
+    }
+
+    /// Brings the rules up to date at once, between two pipelines. {@return the server's memory and statistics}
+    public ServerInfo observe() throws IOException {
+        askForInfo();
+        link.flush();
+        return readInfo();
     }
 
     /// Adds a command to the pipeline. The first one waits if the server has been too busy.
@@ -118,9 +130,7 @@ public final class BudgetedLink {
     /// {@return how long the server has worked for this connection since the last call}
     public Duration takeBusyTime() throws IOException {
         if (busyTime.hasUnmeasured()) {
-            askForInfo();
-            link.flush();
-            readInfo();
+            observe();
         }
         Duration taken = busy;
         busy = Duration.ZERO;

@@ -36,11 +36,15 @@ public final class ReadBudgetRules {
     private long evictedKeys = -1;
     private Duration fullFor = Duration.ZERO;
 
+    /// Whether the server has been seen to evict keys at its present maxmemory.
+    private boolean fullCache;
+
     /// Takes the server's INFO, read while none of our replies waited there. {@return whether it has evicted keys since the last one}
     boolean observe(ServerInfo info, Duration sinceLast) {
         boolean evicted = evictedKeys >= 0 && info.number("evicted_keys") > evictedKeys;
         evictedKeys = info.number("evicted_keys");
         fullFor = evicted ? FULL_TIME : fullFor.minus(sinceLast);
+        fullCache &= maxmemory == info.number("maxmemory");
         maxmemory = info.number("maxmemory");
         if (fullFor.isPositive()) {
             freeBytes = 0;
@@ -50,6 +54,7 @@ public final class ReadBudgetRules {
             long used = info.number("used_memory") - info.number("mem_not_counted_for_evict");
             freeBytes = Math.max(0, maxmemory - used);
         }
+        fullCache |= evictedKeys > 0 && freeBytes <= maxmemory / 20;
         return evicted;
     }
 
@@ -68,10 +73,24 @@ public final class ReadBudgetRules {
         return Math.clamp(freeBytes / UNKNOWN_BYTES, UNKNOWN_COUNT_MIN, UNKNOWN_COUNT_MAX);
     }
 
-    /// {@return whether one value of this size may be read whole} A size in memory is often several times that of the reply, and a full
-    /// cache has large values too, so it may exceed the free memory by a tenth of maxmemory.
+    /// {@return whether the server has a maxmemory}
+    public boolean isLimited() {
+        return maxmemory > 0;
+    }
+
+    /// {@return whether the reply for a value of this size fits into the free memory} The allocator rounds a reply up by as much as a
+    /// quarter, and other clients go on writing.
+    boolean hasRoomFor(long bytes) {
+        return bytes <= Math.max(PIPELINE_BYTES_MIN, freeBytes / 4 * 3);
+    }
+
+    /// {@return whether one value of this size may be read whole} A server that already evicts keys or refuses writes has room for
+    /// nothing, and must still be copied. Only there may a value exceed the free memory, by a tenth of maxmemory.
     public boolean allowsWhole(long bytes) {
-        return bytes - Math.max(PIPELINE_BYTES_MAX, maxmemory / 10) <= freeBytes;
+        boolean fullAnyway = fullCache || freeBytes == 0;
+        return hasRoomFor(bytes)
+                || (fullAnyway
+                        && bytes - Math.max(PIPELINE_BYTES_MAX, maxmemory / 10) <= freeBytes);
     }
 
     /// {@return the first of the values, as many as one pipeline may ask for} That is at least one.

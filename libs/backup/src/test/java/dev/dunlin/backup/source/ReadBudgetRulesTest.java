@@ -51,12 +51,33 @@ class ReadBudgetRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 9, 500, true", "200, 160, 60, true", "200, 160, 61, false", "8, 8, 4, true"})
-    void givenOneLargeValue_whenItFarExceedsTheFreeMemory_thenItIsNotRead(
-            int maxMib, int usedMib, long valueMib, boolean allowed) {
-        observe(maxMib, usedMib, 0, 0);
+    @CsvSource({
+        "0, 9, 0, 500, true",
+        "200, 160, 0, 30, true",
+        "200, 160, 0, 31, false",
+        "43, 34, 0, 12, false",
+        "200, 198, 0, 2, false",
+        "200, 160, 7, 31, false",
+        "200, 198, 7, 20, true",
+        "200, 198, 7, 23, false",
+        "8, 8, 0, 4, true"
+    })
+    void givenOneLargeValue_whenItsReplyMayNotFit_thenOnlyAServerThatIsFullAnywayIsAsked(
+            int maxMib, int usedMib, int evicted, long valueMib, boolean allowed) {
+        observe(maxMib, usedMib, evicted, 0);
 
         assertThat(rules.allowsWhole(valueMib << 20)).isEqualTo(allowed);
+    }
+
+    @Test
+    void givenAFullCache_whenAReplyHasFreedMemory_thenItCountsAsFullUntilItsLimitChanges() {
+        observe(200, 200, 7, 0);
+        observe(200, 180, 900, 1);
+        observe(200, 180, 900, 60);
+        assertThat(rules.allowsWhole(20 << 20)).isTrue();
+
+        observe(204, 180, 900, 1);
+        assertThat(rules.allowsWhole(20 << 20)).isFalse();
     }
 
     @Test
