@@ -75,7 +75,10 @@ class SourceBudgetTest {
             if (rights.equals("+@all")) {
                 assertThat(Integer.parseInt(source.run("OBJECT FREQ page1")))
                         .isLessThanOrEqualTo(Integer.parseInt(frequency));
-                assertThat(importer.output()).doesNotContain("warning");
+                assertThat(importer.output().lines().filter(line -> line.contains("warning")))
+                        .singleElement()
+                        .asString()
+                        .contains("do not suspend");
             } else {
                 assertThat(importer.output()).contains("+memory|usage", "+client|no-touch");
             }

@@ -6,6 +6,7 @@ import dev.dunlin.backup.run.BackupException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -51,6 +52,9 @@ public final class RoundRules {
     /// The copies of the primary's keys. Databases have the source's numbers. Each key that it writes is passed to [#onWritten].
     public interface Target {
         boolean takes(int database);
+
+        /// {@return whether the source has room for another copy of a large key} If not, the user is told.
+        boolean canCopy(List<Integer> databases, String name);
 
         /// Makes the keys of these names what they are on the source now. {@return the size of each name's values}
         long[] copy(List<Integer> databases, List<String> names) throws IOException;
@@ -287,7 +291,15 @@ public final class RoundRules {
             long nowNs = clockNs.getAsLong();
             costly.onSilentKeysCopied(silent.size(), nowNs - beganNs, nowNs);
         }
-        copy(target, scope == Scope.USUAL ? costly.due(clockNs.getAsLong()) : costly.deferred());
+        copy(target, scope == Scope.USUAL ? dueLargeKeys(target) : costly.deferred());
+    }
+
+    /// Only the last copy is needed, so a key without room waits. All are checked in each round, so that the user knows before the pause.
+    private List<String> dueLargeKeys(Target target) {
+        List<Integer> copied = List.copyOf(databases);
+        Set<String> possible = new HashSet<>(costly.deferred());
+        possible.removeIf(name -> !target.canCopy(copied, name));
+        return costly.due(clockNs.getAsLong()).stream().filter(possible::contains).toList();
     }
 
     /// This is the second rule.

@@ -16,6 +16,7 @@ import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.source.BudgetedLink;
 import dev.dunlin.backup.source.PartSize;
 import dev.dunlin.backup.source.ReadBudgetRules;
+import dev.dunlin.backup.source.ReplySizes;
 import dev.dunlin.backup.source.ValueSizes;
 import dev.dunlin.formats.rdb.PayloadFile;
 import dev.dunlin.formats.rdb.RdbFormatException;
@@ -69,11 +70,14 @@ final class KeyScan {
     private final Link link;
     private final ValueSizes sizes;
     private final PartSize unsized;
+    private final ReplySizes replies;
     private String ttlCommand = "";
     private int selected;
     private int written = -1;
 
-    KeyScan(BudgetedLink source) {
+    /// @param replies may come from an earlier connection to the server
+    KeyScan(BudgetedLink source, ReplySizes replies) {
+        this.replies = replies;
         this.source = source;
         this.link = source.link();
         this.sizes = new ValueSizes(source);
@@ -187,6 +191,22 @@ final class KeyScan {
         return payloadBytes;
     }
 
+    /// {@return whether the server has room for a large key, as it was when it was last read} If not, it warns. It asks the server nothing.
+    boolean canDump(List<Integer> databases, byte[] name) {
+        for (int database : databases) {
+            long bytes = replies.last(database, name).orElse(0);
+            if (!source.allowsWhole(bytes)) {
+                source.warn(
+                        link.address()
+                                + " no longer has room below its maxmemory for a copy of the key "
+                                + CommandText.shown(name)
+                                + ", so a switch would fail; raise its maxmemory before you stop the writers");
+                return false;
+            }
+        }
+        return true;
+    }
+
     private static List<Key> keys(List<Integer> databases, List<byte[]> names) {
         List<Key> keys = new ArrayList<>();
         for (int database : databases) {
@@ -237,7 +257,7 @@ final class KeyScan {
         if (key.bytes > ValueSizes.COUNTED_BYTES_MAX && source.rules().isLimited()) {
             count(List.of(key));
         }
-        if (!source.admitWhole(key.bytes)) {
+        if (!source.admitWhole(replies.expected(key.database, key.name, key.bytes))) {
             throw new BackupException(
                     BackupException.Kind.PRECONDITION,
                     "the key "
@@ -287,6 +307,7 @@ final class KeyScan {
                         }
                         write(file, key.name, time, payload);
                     }
+                    replies.onDumped(key.database, key.name, key.bytes, payload.length);
                     payloadBytes[key.index] += payload.length;
                 });
         return LongStream.of(payloadBytes).sum() - before;

@@ -185,6 +185,11 @@ final class ShardFollower implements Closeable {
         }
 
         @Override
+        public boolean canCopy(List<Integer> databases, String name) {
+            return source.keys().canDump(databases, KeyScan.bytes(name));
+        }
+
+        @Override
         public long[] copy(List<Integer> databases, List<String> names) throws IOException {
             progress.phase().done().add(names.size());
             return target.copy(

@@ -9,6 +9,7 @@ import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.backup.source.ReadBudget;
+import dev.dunlin.backup.source.ReplySizes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -66,8 +67,9 @@ record SourceScan(List<PayloadSpool> inputs, Verdict verdict, String server) {
             throws IOException {
         // The server may have closed an idle connection.
         try (Link link = part.link.isAlive() ? part.link : source.connect(part.shard.address())) {
-            return part.spool.fill(
-                    rdb -> new KeyScan(budget.limit(link)).dumpAll(part.before, rdb, progress));
+            return part.spool.fill(rdb ->
+                    new KeyScan(budget.limit(link), new ReplySizes())
+                            .dumpAll(part.before, rdb, progress));
         }
     }
 }

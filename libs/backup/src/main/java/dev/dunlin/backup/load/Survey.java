@@ -11,6 +11,7 @@ import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.backup.server.Tracking;
+import dev.dunlin.backup.source.BudgetedLink;
 import dev.dunlin.backup.source.ReadBudget;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,6 +58,7 @@ public final class Survey {
     /// The threads of a scan add to them.
     private final SortedSet<String> warnings = new ConcurrentSkipListSet<>();
 
+    private final ReadBudget budget = new ReadBudget(warnings::add, false);
     private @Nullable String noTracking;
     private boolean complete = true;
 
@@ -106,7 +108,6 @@ public final class Survey {
         try (var open = new Resources()) {
             if (scan) {
                 var coverage = new ScanCoverage(source, progress);
-                var budget = new ReadBudget(warnings::add, false);
                 read(SourceScan.download(source, budget, scratch, open, progress).inputs());
                 if (complete) {
                     coverage.check(pass).ifPresent(this::note);
@@ -152,7 +153,9 @@ public final class Survey {
 
     private void checkTracking(Servers source, Shard shard) throws IOException {
         try (Link link = source.connect(shard.address())) {
+            BudgetedLink limited = budget.limit(link);
             Tracking.subscribe(link);
+            limited.checkRoomForTracking();
         } catch (BackupException e) {
             noTracking =
                     "--scan cannot --follow this source: " + e.getMessage() + "; " + nextStep(e);

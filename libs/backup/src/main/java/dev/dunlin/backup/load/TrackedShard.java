@@ -13,7 +13,9 @@ import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.backup.server.Tracking;
+import dev.dunlin.backup.source.BudgetedLink;
 import dev.dunlin.backup.source.ReadBudget;
+import dev.dunlin.backup.source.ReplySizes;
 import dev.dunlin.base.cluster.Info;
 import java.io.Closeable;
 import java.io.IOException;
@@ -28,6 +30,7 @@ final class TrackedShard implements RoundRules.Source, Closeable {
     private final Shard shard;
     private final Resources open = new Resources();
     private final CounterReader counters = new CounterReader();
+    private final ReplySizes replies = new ReplySizes();
     private final Backlog backlog;
     private final Tracking tracking;
     private Link link;
@@ -44,11 +47,17 @@ final class TrackedShard implements RoundRules.Source, Closeable {
             FollowRules.requirePrimary(shard, announcing.info());
             tracking = open.add(Tracking.start(announcing, backlog, progress));
             link = source.connect(shard.address());
-            keys = new KeyScan(budget.limit(link));
+            keys = scanOver(link);
         } catch (IOException e) {
             open.close();
             throw e;
         }
+    }
+
+    private KeyScan scanOver(Link reading) throws IOException {
+        BudgetedLink limited = budget.limit(reading);
+        limited.checkRoomForTracking();
+        return new KeyScan(limited, replies);
     }
 
     Shard shard() {
@@ -68,7 +77,7 @@ final class TrackedShard implements RoundRules.Source, Closeable {
         // The server may have closed an idle connection.
         if (!link.isAlive()) {
             link = source.connect(shard.address());
-            keys = new KeyScan(budget.limit(link));
+            keys = scanOver(link);
         }
         Counters now = counters.read(link);
         FollowRules.requirePrimary(shard, now.info());

@@ -56,9 +56,14 @@ public final class BudgetedLink {
         return budget;
     }
 
-    /// {@return whether a value of this size in memory may be read whole} It warns if the server may notice that.
+    /// {@return whether a value of this size may be read whole}
+    public boolean allowsWhole(long bytes) {
+        return budget.allowsAnyValue() || rules.allowsWhole(bytes);
+    }
+
+    /// Same, for a value that is read next. It warns if the server may notice that.
     public boolean admitWhole(long bytes) {
-        boolean allowed = budget.allowsAnyValue() || rules.allowsWhole(bytes);
+        boolean allowed = allowsWhole(bytes);
         if (allowed && !rules.hasRoomFor(bytes)) {
             budget.warn(
                     link.address()
@@ -66,6 +71,24 @@ public final class BudgetedLink {
                             + " refuse writes; to avoid that, raise its maxmemory");
         }
         return allowed;
+    }
+
+    /// Warns if the server has no room for the announcements that a stalled follower leaves unread.
+    public void checkRoomForTracking() {
+        if (rules.freeBytes() < ReadBudgetRules.SUBSCRIBER_BYTES_MAX) {
+            budget.warn(
+                    link.address()
+                            + " has less than "
+                            + (ReadBudgetRules.SUBSCRIBER_BYTES_MAX >> 20)
+                            + " MiB free below its maxmemory. If an import with --follow is suspended or cut off, the server keeps"
+                            + " that much for it by default, and then evicts keys or refuses writes; do not suspend the import,"
+                            + " and raise maxmemory or lower client-output-buffer-limit pubsub");
+        }
+    }
+
+    /// Gives a warning, unless the command has given it before.
+    public void warn(String text) {
+        budget.warn(text);
     }
 
     /// Brings the rules up to date at once, between two pipelines. {@return the server's memory and statistics}

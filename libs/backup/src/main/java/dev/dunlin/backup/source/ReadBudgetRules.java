@@ -22,6 +22,12 @@ public final class ReadBudgetRules {
     /// What a value or an element of unknown size is assumed to take: 1 MiB, and as much again for the allocator and for other clients.
     private static final long UNKNOWN_BYTES = 2 << 20;
 
+    /// A value up to this size is never refused, or a cache could not be followed while it fills up.
+    static final long ORDINARY_BYTES_MAX = 1 << 20;
+
+    /// By default, a server closes the connection of a subscriber for which so much waits. A client cannot lower that.
+    static final long SUBSCRIBER_BYTES_MAX = 32 << 20;
+
     private static final int UNKNOWN_COUNT_MIN = 8;
     private static final int UNKNOWN_COUNT_MAX = 512;
 
@@ -88,7 +94,8 @@ public final class ReadBudgetRules {
     /// nothing, and must still be copied. Only there may a value exceed the free memory, by a tenth of maxmemory.
     public boolean allowsWhole(long bytes) {
         boolean fullAnyway = fullCache || freeBytes == 0;
-        return hasRoomFor(bytes)
+        return bytes <= ORDINARY_BYTES_MAX
+                || hasRoomFor(bytes)
                 || (fullAnyway
                         && bytes - Math.max(PIPELINE_BYTES_MAX, maxmemory / 10) <= freeBytes);
     }

@@ -56,6 +56,7 @@ class FollowSimulationTest {
         long copiedNames;
         long largeCopies;
         int scans;
+        boolean hasRoom = true;
 
         Import(SimulatedPrimary source, int batchNames) {
             this.source = source;
@@ -123,6 +124,11 @@ class FollowSimulationTest {
         @Override
         public boolean takes(int database) {
             return database != leftOut;
+        }
+
+        @Override
+        public boolean canCopy(List<Integer> databases, String name) {
+            return hasRoom;
         }
 
         @Override
@@ -258,6 +264,28 @@ class FollowSimulationTest {
         long before = move.largeCopies;
         assertThat(move.finish(1)).isEqualTo(Verdict.EXACT);
         assertThat(move.largeCopies - before).isEqualTo(1);
+        move.requireEqual();
+        move.close();
+    }
+
+    @Test
+    void givenNoRoomForALargeBusyKey_whenItIsDue_thenItWaitsUntilThereIsRoom() throws IOException {
+        var source = new SimulatedPrimary(new Random(1), 1);
+        var move = new Import(source, 3);
+        source.put(source.database(0), "board", new Value(0, LARGE_BYTES, false, Long.MAX_VALUE));
+        for (int round = 1; round <= 4; round++) {
+            var _ = move.round(Scope.USUAL);
+            move.hasRoom = round < 2;
+            source.put(
+                    source.database(0),
+                    "board",
+                    new Value(round, LARGE_BYTES, false, Long.MAX_VALUE));
+            source.idle(100 * LARGE_COPY_STEPS);
+        }
+        assertThat(move.largeCopies).isEqualTo(2);
+
+        move.hasRoom = true;
+        var _ = move.round(Scope.USUAL);
         move.requireEqual();
         move.close();
     }

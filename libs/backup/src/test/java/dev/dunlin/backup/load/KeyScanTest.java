@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Scans a server that has a maxmemory of 1,000 MiB, and one large key.
 class KeyScanTest {
     private final List<String> warnings = new CopyOnWriteArrayList<>();
+    private volatile boolean evicts = true;
     private volatile long usedMib = 900;
     private volatile long countedMib = 20;
     private final AtomicInteger dumps = new AtomicInteger();
@@ -52,16 +53,61 @@ class KeyScanTest {
         assertThat(warnings).first().asString().contains("has no room for");
     }
 
+    @Test
+    void givenAKeyWithASmallReply_whenMemoryGetsScarce_thenItIsCopiedAgainUnlessItHasGrown(
+            @TempDir Path temp) throws IOException {
+        evicts = false;
+        try (var open = new Resources()) {
+            TrackedShard shard = track(open, temp);
+            PayloadSpool spool = open.add(new PayloadSpool(shard.shard(), temp));
+            PayloadSpool.Filler<long[]> copy =
+                    file -> shard.keys().dump(List.of(0), List.of(KeyScan.bytes("big")), file);
+            spool.fill(copy);
+            usedMib = 990;
+            shard.keys().takeBusyTime();
+
+            spool.fill(copy);
+            countedMib += 10;
+            assertThatThrownBy(() -> spool.fill(copy)).hasMessageContaining("takes 30 MiB");
+            assertThat(dumps).hasValue(2);
+        }
+    }
+
+    @Test
+    void givenLessFreeMemoryThanASubscriberMayTake_whenTrackingBegins_thenThatIsSaid(
+            @TempDir Path temp) throws IOException {
+        try (var open = new Resources()) {
+            track(open, temp);
+            assertThat(warnings).isEmpty();
+            usedMib = 970;
+            track(open, temp);
+            assertThat(warnings).singleElement().asString().contains("suspended");
+        }
+    }
+
+    private TrackedShard track(Resources open, Path temp) throws IOException {
+        Servers source = open.add(source(open));
+        return open.add(
+                new TrackedShard(
+                        source,
+                        new ReadBudget(warnings::add, false),
+                        source.shards().getFirst(),
+                        temp,
+                        new Progress(_ -> {})));
+    }
+
+    private Servers source(Resources open) throws IOException {
+        FakeServer server = open.add(new FakeServer(null, this::reply));
+        return new Servers(
+                List.of(server.address().toString()),
+                new NodeLogin("", "token", null, null),
+                Duration.ZERO);
+    }
+
     private void scan(Path temp) throws IOException {
         try (var open = new Resources()) {
-            FakeServer server = open.add(new FakeServer(null, this::reply));
-            var source =
-                    new Servers(
-                            List.of(server.address().toString()),
-                            new NodeLogin("", "token", null, null),
-                            Duration.ZERO);
             SourceScan.download(
-                    open.add(source),
+                    open.add(source(open)),
                     new ReadBudget(warnings::add, false),
                     temp,
                     open,
@@ -71,17 +117,19 @@ class KeyScanTest {
 
     private String reply(List<String> command) {
         return switch (command.getFirst()) {
-            case "AUTH", "CLIENT", "PING" -> "+OK\r\n";
+            case "AUTH", "CLIENT", "SUBSCRIBE" -> "+OK\r\n";
+            case "PING" -> "+PONG\r\n";
             case "INFO" ->
                     bulk(
                             "role:master\r\ndb0:keys=1,\r\nmaxmemory:%d\r\nused_memory:%d\r\nevicted_keys:%d\r\n"
-                                    .formatted(1000 << 20, usedMib << 20, dumps.get()));
+                                    .formatted(
+                                            1000 << 20, usedMib << 20, evicts ? dumps.get() : 0));
             case "SCAN" -> "*2\r\n" + bulk("0") + "*1\r\n" + bulk("big");
             case "MEMORY" ->
                     ":" + ((command.getLast().equals("0") ? countedMib : 20) << 20) + "\r\n";
             case "DUMP" -> {
                 dumps.incrementAndGet();
-                yield "$-1\r\n";
+                yield bulk("small");
             }
             case "PEXPIRETIME" -> ":-2\r\n";
             default -> "-ERR unknown command\r\n";

@@ -57,6 +57,7 @@ class ReadBudgetRulesTest {
         "200, 160, 0, 31, false",
         "43, 34, 0, 12, false",
         "200, 198, 0, 2, false",
+        "200, 199, 0, 1, true",
         "200, 160, 7, 31, false",
         "200, 198, 7, 20, true",
         "200, 198, 7, 23, false",
