@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -56,7 +57,7 @@ public final class Survey {
     private final SortedSet<String> indexes = new TreeSet<>();
 
     /// The threads of a scan add to them.
-    private final SortedSet<String> warnings = new ConcurrentSkipListSet<>();
+    private final Set<String> warnings = new ConcurrentSkipListSet<>();
 
     private final ReadBudget budget = new ReadBudget(warnings::add, false);
     private @Nullable String noTracking;

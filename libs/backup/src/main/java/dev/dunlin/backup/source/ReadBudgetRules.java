@@ -50,8 +50,12 @@ public final class ReadBudgetRules {
         boolean evicted = evictedKeys >= 0 && info.number("evicted_keys") > evictedKeys;
         evictedKeys = info.number("evicted_keys");
         fullFor = evicted ? FULL_TIME : fullFor.minus(sinceLast);
-        fullCache &= maxmemory == info.number("maxmemory");
-        maxmemory = info.number("maxmemory");
+        if (maxmemory != info.number("maxmemory")) {
+            // Evictions under another limit say nothing about this one.
+            maxmemory = info.number("maxmemory");
+            fullFor = Duration.ZERO;
+            fullCache = false;
+        }
         if (fullFor.isPositive()) {
             freeBytes = 0;
         } else if (maxmemory == 0) {

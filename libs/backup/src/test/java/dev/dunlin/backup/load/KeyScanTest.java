@@ -67,7 +67,7 @@ class KeyScanTest {
             shard.keys().takeBusyTime();
 
             spool.fill(copy);
-            countedMib += 10;
+            countedMib = 30;
             assertThatThrownBy(() -> spool.fill(copy)).hasMessageContaining("takes 30 MiB");
             assertThat(dumps).hasValue(2);
         }

@@ -77,7 +77,8 @@ class ReadBudgetRulesTest {
         observe(200, 180, 900, 60);
         assertThat(rules.allowsWhole(20 << 20)).isTrue();
 
-        observe(204, 180, 900, 1);
+        observe(204, 180, 901, 1);
+        assertThat(rules.freeBytes()).isEqualTo(24 << 20);
         assertThat(rules.allowsWhole(20 << 20)).isFalse();
     }
 
