@@ -13,6 +13,7 @@ import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.Addresses;
 import dev.dunlin.node.loop.DirectReceive;
 import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.memory.MemoryBudget;
 import dev.dunlin.node.network.Network;
 import dev.dunlin.node.network.TlsHandler;
 import io.netty.buffer.Unpooled;
@@ -114,7 +115,8 @@ public final class Admission {
             channel.close();
         } else if (peer != null && network.isProtected() && !Addresses.isLocal(peer)) {
             refuse(channel, encrypted, PROTECTED);
-        } else if (full) {
+        } else if (full
+                || (encrypted && registry.size() >= MemoryBudget.ofProcess().tlsConnectionsMax())) {
             refuse(channel, encrypted, TOO_MANY_CLIENTS);
         } else {
             return false;

@@ -570,13 +570,16 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
             return Integer.MAX_VALUE;
         }
         ByteBuf waiting = rest;
-        return waiting == null
-                ? bytesMax
+        if (waiting == null) {
+            return bytesMax;
+        }
+        int bytes = waiting.readableBytes();
+        return bytes <= bytesMax
+                ? Math.max(INCOMPLETE_BYTES_MIN, bytesMax - bytes)
                 : (int)
                         Math.max(
                                 bytesMax,
-                                Math.min(waiting.capacity(), parser.bytesNeeded())
-                                        - waiting.readableBytes());
+                                Math.min(waiting.capacity(), parser.bytesNeeded()) - bytes);
     }
 
     /// {@return the memory of the requests that have not run yet}
@@ -611,6 +614,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
             long bytes = reply.writtenBytes();
             processor.countSent(bytes);
             turn.queued(this, bytes);
+            room.queued(bytes);
             mayHaveOutput = true;
             replies.add(reply, dependence, turn.hasManyClients());
             needsLease |= underLease;

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +86,12 @@ public final class ClientMemory implements Meter {
 
     /// What all clients may take, as of the last turn.
     private long roomBytes;
+
+    /// See [PressureRules#slackBytes]; as of the last tick.
+    private long slackBytes;
+
+    /// The traffic since clients were last chosen for being above the limit of their room.
+    private long uncheckedBytes;
 
     private long measuredBytes;
     private long measuredAtMs;
@@ -170,7 +177,8 @@ public final class ClientMemory implements Meter {
         return new PressureRules(
                 room,
                 Math.max(room, node.clientRoomBytesMax()),
-                room + excessBytes(room),
+                excessBytes(room),
+                slackBytes,
                 bufferBytes());
     }
 
@@ -219,11 +227,13 @@ public final class ClientMemory implements Meter {
     }
 
     /// {@return by how much the clients may be above `maxmemory-clients` or the limit of their room}
-    private long overBytes() {
+    ///
+    /// @param toleratedBytes what they may take beyond that limit
+    private long overBytes(long toleratedBytes) {
         roomBytes = node.clientRoomBytes(bufferBytes());
         return Math.max(
                 measuredBytes + grownBytes - configuredBytes,
-                bufferBytes() - roomBytes - excessBytes(roomBytes));
+                bufferBytes() - roomBytes - excessBytes(roomBytes) - toleratedBytes);
     }
 
     public void tick() {
@@ -231,16 +241,29 @@ public final class ClientMemory implements Meter {
         if (node.limitBytes() > 0) {
             measureIfDue();
         }
+        measureSlack();
         unwatchedBytes = UNWATCHED_BYTES;
         enforce();
         stats.clientRoomBytes = roomBytes;
         BufferMemory.checkRoom();
     }
 
+    private void measureSlack() {
+        long room = node.clientRoomBytes(bufferBytes());
+        OptionalLong moreBytes = node.emergencyBytes(settings.nodesInProcess());
+        slackBytes =
+                moreBytes.isEmpty()
+                        ? 0
+                        : Math.max(
+                                0,
+                                bufferBytes() + moreBytes.getAsLong() - room - excessBytes(room));
+    }
+
     /// Notes that `bytes` more have been received from a client, or wait to be sent to one.
     void grew(long bytes) {
         grownBytes += bytes;
         unwatchedBytes += bytes;
+        uncheckedBytes += bytes;
     }
 
     /// {@return how many bytes all clients take now, without replicas and the link to the primary}
@@ -298,9 +321,14 @@ public final class ClientMemory implements Meter {
             measure();
         }
         mayHaveDrained = measuredOutputBytes > grownBytesMax;
-        if (overBytes() <= 0) {
-            return;
+        // Clients can stay within the slack for long, so they are not searched at each turn then.
+        if (overBytes(uncheckedBytes > excessBytes(roomBytes) / 2 ? 0 : slackBytes) > 0) {
+            uncheckedBytes = 0;
+            disconnectExcess();
         }
+    }
+
+    private void disconnectExcess() {
         measure();
         if (measuredBytes > configuredBytes) {
             for (Client client : largestFirst(Client::memoryBytes)) {
@@ -309,15 +337,22 @@ public final class ClientMemory implements Meter {
                 }
             }
         }
-        if (overBytes() > 0) {
-            DisconnectRules.forLimit(this, holder -> ConnectionRoom.of(holder).client().noEvict())
-                    .forEach(this::disconnect);
+        if (node.limitBytes() > 0 && overBytes(slackBytes) > 0) {
+            // The room may be too small only because freed buffers have not been given back yet.
+            node.tick();
+            measureSlack();
         }
-        if (overBytes() > 0) {
+        List<DisconnectRules.Choice> choices =
+                overBytes(0) > 0
+                        ? DisconnectRules.forLimit(
+                                this, holder -> ConnectionRoom.of(holder).client().noEvict())
+                        : List.of();
+        choices.forEach(this::disconnect);
+        if (choices.isEmpty() && overBytes(slackBytes) > 0) {
             LOG.warn(
                     "client memory is over the limit and no client can be evicted used={} limit={}",
                     measuredBytes,
-                    measuredBytes - overBytes());
+                    measuredBytes - overBytes(slackBytes));
         }
     }
 
@@ -331,13 +366,13 @@ public final class ClientMemory implements Meter {
                                     ? "reads nothing"
                                     : "sends nothing";
                     case BEHIND_ON_MESSAGES -> "reads its messages too slowly";
-                    case ABOVE_ITS_LIMIT, LARGEST -> "takes most";
+                    case LARGEST -> "takes most";
                 });
     }
 
     /// Same as [#enforce], in the middle of a turn. The margin keeps it from measuring all clients for each that it disconnects.
     void enforceIfFarOver() {
-        if (Math.min(overBytes(), grownBytes) > excessBytes(roomBytes)) {
+        if (Math.min(overBytes(0), grownBytes) > excessBytes(roomBytes)) {
             enforce();
         }
     }

@@ -4,7 +4,9 @@ package dev.dunlin.node.client;
 import static dev.dunlin.node.resp.ReplyWriter.SHORT_BYTES_MAX;
 
 import dev.dunlin.node.command.Client;
+import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.link.ClientRoom;
 import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.pressure.Holder;
@@ -38,6 +40,12 @@ final class ConnectionRoom implements ClientRoom, Holder {
 
     /// Messages since the client last had no unread output.
     private long pushedBytes;
+
+    /// The output that has followed the last reply of a write.
+    private long bytesAfterWrite = Long.MAX_VALUE / 2;
+
+    /// Whether the next output is the reply to a blocked write.
+    private boolean answersWrite;
 
     ConnectionRoom(ClientConnection connection, BackPressure pressure, ClientMemory memory) {
         this.connection = connection;
@@ -179,6 +187,15 @@ final class ConnectionRoom implements ClientRoom, Holder {
     public void answered(long bytes) {
         answerBytes = bytes;
         memory.grew(bytes);
+        Command command = client().lastCommand();
+        answersWrite |= bytes > 0 && command != null && command.has(Flag.WRITE);
+    }
+
+    /// Notes output that waits to be sent.
+    void queued(long bytes) {
+        boolean ofWrite = client().takeHasWritten() || answersWrite;
+        bytesAfterWrite = ofWrite ? 0 : bytesAfterWrite + bytes;
+        answersWrite &= answerBytes > 0;
     }
 
     long answerBytes() {
@@ -258,7 +275,7 @@ final class ConnectionRoom implements ClientRoom, Holder {
     }
 
     @Override
-    public boolean hasWritten() {
-        return client().isWriter();
+    public boolean hasUnreadWriteReply() {
+        return connection.outputBufferBytes() > bytesAfterWrite;
     }
 }

@@ -57,6 +57,7 @@ public final class Client {
     private boolean closeAfterReply;
     private boolean dismissed;
     private boolean writer;
+    private boolean hasWritten;
     private boolean crossesSlots;
     private PortKind port = PortKind.ORDINARY;
     private boolean standalonePort;
@@ -128,7 +129,15 @@ public final class Client {
                 && (command.has(Flag.WRITE)
                         || (command.has(Flag.PUBSUB) && command.has(Flag.MAY_REPLICATE)))) {
             sender().writer = true;
+            sender().hasWritten = true;
         }
+    }
+
+    /// {@return whether it has tried to write or to publish since the last call}
+    public boolean takeHasWritten() {
+        boolean written = hasWritten;
+        hasWritten = false;
+        return written;
     }
 
     /// {@return whether it has ever tried to write or to publish, also in a script}

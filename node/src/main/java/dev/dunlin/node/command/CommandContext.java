@@ -342,7 +342,7 @@ public final class CommandContext {
 
     /// {@return a number that rises when a command begins to change something} The deletion of what it has found expired does not count,
     /// because the command can run again after that.
-    long changesOfCommands() {
+    public long changesOfCommands() {
         return keyspace.changes() - expiryChanges + dirty;
     }
 

@@ -33,6 +33,12 @@ public record BudgetRules(long limitBytes, long heapBytesMax) {
     /// What the node itself and a small script need of the heap.
     private static final long HEAP_USE_BYTES_MIN = 24 * MIB;
 
+    /// What a script gets however short memory is, because one that fails halfway may lose the jobs that it has claimed.
+    private static final long SCRIPT_BYTES_MIN = 16 * MIB;
+
+    private static final long SMALL_LIMIT_BYTES = 1024 * MIB;
+    private static final long TLS_CONNECTION_BYTES = 17 << 10;
+
     /// The size at which Linux starts a receive buffer.
     private static final long SOCKET_BYTES_MIN = 128 << 10;
 
@@ -80,9 +86,23 @@ public record BudgetRules(long limitBytes, long heapBytesMax) {
         return bytes >= SOCKET_BYTES_UNLIMITED ? OptionalInt.empty() : OptionalInt.of((int) bytes);
     }
 
+    /// {@return how many connections a node with TLS may have} On a small node, their native memory must fit into a sixteenth of the
+    /// limit, which the JVM leaves unused. A larger one has to be sized for them.
+    long tlsConnectionsMax() {
+        return limitBytes < SMALL_LIMIT_BYTES
+                ? limitBytes / 16 / TLS_CONNECTION_BYTES
+                : Long.MAX_VALUE;
+    }
+
     /// {@return what must really stay free, for clients and the page cache; see [CeilingRules]}
     long headroomBytes() {
         return clientBytesMin() + clientExcessBytesMax() + CACHE_BYTES_MIN;
+    }
+
+    /// {@return what clients may add in an emergency, by the memory that is really free} It is negative if they must give some back.
+    /// The other half is for what grows before the next measurement.
+    long emergencyBytes(long reallyFreeBytes) {
+        return (reallyFreeBytes - CACHE_BYTES_MIN - clientExcessBytesMax()) / 2;
     }
 
     /// {@return the size to which the heap may grow now} It gets back what it has lent only as far as that is free.
@@ -98,7 +118,7 @@ public record BudgetRules(long limitBytes, long heapBytesMax) {
     /// @param keptBytes the state that outlives commands
     long heapUseBytesMax(long allowedBytes, long keptBytes) {
         return Math.max(
-                HEAP_USE_BYTES_MIN + keptBytes,
+                HEAP_USE_BYTES_MIN + Math.min(SCRIPT_BYTES_MIN, heapBytesMax / 8) + keptBytes,
                 Math.max(allowedBytes / 5 * 2, allowedBytes - heapBytesMax / 3));
     }
 

@@ -3,6 +3,7 @@ package dev.dunlin.node.memory;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /// One node's part of the [MemoryBudget]. It reads the counters of the node's allocators whenever it is asked, so its answers are
@@ -78,6 +79,12 @@ public final class MemoryAccount implements AutoCloseable {
     /// {@return how much of the reserve clients may take}
     public long clientExcessBytesMax() {
         return budget.rules().clientExcessBytesMax();
+    }
+
+    /// {@return by how much clients could grow before the process is in danger, as of the last tick} The budget is cautious: the heap and
+    /// the JVM seldom use their whole shares. Without borrowing, clients never get those.
+    public OptionalLong emergencyBytes(int nodes) {
+        return borrows ? OptionalLong.of(budget.emergencyBytes() / nodes) : OptionalLong.empty();
     }
 
     /// {@return the memory limit of the process; 0 if it is unknown}

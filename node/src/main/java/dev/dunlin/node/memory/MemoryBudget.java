@@ -29,6 +29,7 @@ public final class MemoryBudget {
     private volatile BudgetRules rules;
     private volatile long socketBytes;
     private volatile long usableBytes;
+    private volatile long emergencyBytes;
 
     /// The size of the heap as far as it counts. Growth that the JVM has not touched yet must not disconnect clients, so it counts as
     /// they release memory.
@@ -93,6 +94,11 @@ public final class MemoryBudget {
     /// See [BudgetRules#socketBytesMax].
     public OptionalInt socketBytesMax(int connections) {
         return isKnown() ? rules.socketBytesMax(connections) : OptionalInt.empty();
+    }
+
+    /// See [BudgetRules#tlsConnectionsMax].
+    public long tlsConnectionsMax() {
+        return isKnown() ? rules.tlsConnectionsMax() : Long.MAX_VALUE;
     }
 
     /// {@return whether the process can really grow by so much, and still has its headroom}
@@ -166,6 +172,11 @@ public final class MemoryBudget {
         return usableBytes;
     }
 
+    /// See [BudgetRules#emergencyBytes]; as of the last tick.
+    long emergencyBytes() {
+        return emergencyBytes;
+    }
+
     /// {@return what no node uses; negative when the reserve is in use} Free space inside the pool counts as used.
     ///
     /// @param moreNodeBytes what the asking node has not reported yet
@@ -184,7 +195,9 @@ public final class MemoryBudget {
     void tick() {
         long committedBytes = committedHeapBytes.getAsLong();
         heapBytes = Math.min(committedBytes, Math.max(heapBytes, heapBytesAllowed()));
-        heapBytesReachable = committedBytes + reallyFreeBytes() - rules.headroomBytes() / 2;
+        long reallyFreeBytes = reallyFreeBytes();
+        heapBytesReachable = committedBytes + reallyFreeBytes - rules.headroomBytes() / 2;
+        emergencyBytes = rules.emergencyBytes(reallyFreeBytes);
         usableBytes = rules.usableBytes(heapBytes) - rules.socketExcessBytes(socketBytes);
         long slackBytesMax = Math.max(rules.reserveBytes() / 4, freeBytes(0, 0) / 16);
         if (pool.allocatedBytes() - clientBytes.get() > slackBytesMax) {

@@ -16,6 +16,9 @@ public final class DisconnectRules {
     /// in bursts.
     public static final long STUCK_MS_MAX = 10_000;
 
+    /// The same, if the reply of a write would be lost. A worker may ask for its next job, and finish the current one before it reads.
+    static final long STUCK_WRITER_MS_MAX = 60_000;
+
     /// How long clients wait for memory that the queue has not given out.
     static final long WAIT_MS_MAX = 1_000;
 
@@ -23,8 +26,6 @@ public final class DisconnectRules {
         STUCK,
         /// Messages cannot wait, so a subscriber that falls behind would keep others waiting for ever.
         BEHIND_ON_MESSAGES,
-        /// It holds more than one client may, because the data has grown since.
-        ABOVE_ITS_LIMIT,
         LARGEST
     }
 
@@ -51,9 +52,14 @@ public final class DisconnectRules {
         var chosen = new DisconnectRules(meter);
         // A part at each tick, because that may be enough.
         chosen.chooseStuck(chosen.takenBytes - chosen.rules.reserveBytes());
-        if (!blocked.quick.isEmpty()
-                && meter.nowMs() - blocked.quick.getFirst().waitsSinceMs > WAIT_MS_MAX) {
-            chosen.chooseBeyondLimits();
+        long quickWaitMs =
+                blocked.quick.isEmpty() ? 0 : meter.nowMs() - blocked.quick.getFirst().waitsSinceMs;
+        if (quickWaitMs > WAIT_MS_MAX) {
+            chosen.chooseSubscribersInReserve();
+        }
+        if (quickWaitMs > STUCK_MS_MAX && !chosen.rules.admitsShort(0)) {
+            // The data has grown into memory that slow readers hold, and no write can run.
+            chosen.chooseReaders(chosen.rules.roomBytes());
         }
         if (blocked.stalledMs > WAIT_MS_MAX && blocked.missingBytes <= chosen.messageBytes()) {
             chosen.chooseSubscribers(chosen.rules.takenBytes() - blocked.missingBytes);
@@ -66,17 +72,12 @@ public final class DisconnectRules {
     /// @param isProtected whether a client has asked not to be disconnected
     public static List<Choice> forLimit(Meter meter, Predicate<Holder> isProtected) {
         var chosen = new DisconnectRules(meter);
-        long limitBytes = chosen.rules.limitBytes();
-        chosen.chooseStuck(limitBytes);
+        long hardLimitBytes = chosen.rules.hardLimitBytes();
+        chosen.chooseStuck(chosen.rules.limitBytes());
         chosen.others.removeIf(place -> isProtected.test(place.holder));
-        chosen.chooseBeyondLimits();
-        // A read can be repeated, but the reply of a write may be the only copy of a job.
-        chosen.choose(
-                place -> !place.holder.hasWritten() && !chosen.rules.isMedium(bufferBytes(place)),
-                DisconnectRules::bufferBytes,
-                limitBytes,
-                Reason.LARGEST);
-        chosen.choose(_ -> true, DisconnectRules::bufferBytes, limitBytes, Reason.LARGEST);
+        chosen.chooseSubscribersInReserve();
+        chosen.chooseReaders(hardLimitBytes);
+        chosen.choose(_ -> true, DisconnectRules::bufferBytes, hardLimitBytes, Reason.LARGEST);
         return chosen.choices;
     }
 
@@ -87,21 +88,31 @@ public final class DisconnectRules {
                 place ->
                         bufferBytes(place) > smallBytes
                                 && place.demand == null
-                                && place.holder.stuckMs() > STUCK_MS_MAX,
+                                && place.holder.stuckMs()
+                                        > (place.holder.hasUnreadWriteReply()
+                                                ? STUCK_WRITER_MS_MAX
+                                                : STUCK_MS_MAX),
                 DisconnectRules::bufferBytes,
                 keptBytes,
                 Reason.STUCK);
     }
 
-    private void chooseBeyondLimits() {
-        long keptBytes = rules.roomBytes() - rules.reserveBytes();
-        long replyBytesMax = PressureRules.replyBytesMax(rules.roomBytesMax());
+    private void chooseSubscribersInReserve() {
+        chooseSubscribers(
+                Math.max(
+                        rules.roomBytes() - rules.reserveBytes(),
+                        takenBytes - messageBytes() + rules.reserveBytes()));
+    }
+
+    /// A read can be repeated, but the reply of a write may be the only copy of a job.
+    private void chooseReaders(long keptBytes) {
         choose(
-                place -> place.holder.unreadBytes() > replyBytesMax && !rules.fits(0),
+                place ->
+                        !place.holder.hasUnreadWriteReply()
+                                && !rules.isMedium(place.holder.unreadBytes()),
                 DisconnectRules::bufferBytes,
                 keptBytes,
-                Reason.ABOVE_ITS_LIMIT);
-        chooseSubscribers(Math.max(keptBytes, takenBytes - messageBytes() + rules.reserveBytes()));
+                Reason.LARGEST);
     }
 
     private long messageBytes() {

@@ -15,8 +15,8 @@ public interface Holder {
     /// {@return for how long it has neither sent nor read anything; 0 while it can do neither because of the node}
     long stuckMs();
 
-    /// {@return whether it has ever written, so that a reply may be its only record of a change}
-    boolean hasWritten();
+    /// {@return whether its unread replies include that of a write, which may be the only copy of a job}
+    boolean hasUnreadWriteReply();
 
     /// Tries again what it has waited for.
     void resume();

@@ -4,17 +4,19 @@ package dev.dunlin.node.pressure;
 /// Says up to which mark each kind of demand may fill the room for client buffers.
 ///
 /// ```
-/// all clients take   0 ......... 1/2 .......... 3/4 ... 13/16 ... 7/8 .......... the room ... the limit
-/// may still grow     pipelines    | long demands | medium | (slack) | the reserve | short replies
+/// all clients take   0 ......... 1/2 .......... 3/4 ... 13/16 ... 7/8 .......... the room ... slack
+/// may still grow     pipelines    | long demands | medium | (a gap) | the reserve | short replies
 /// ```
 ///
-/// A script or transaction starts only while the reserve is free, and the slack keeps it free for them when replies fill the rest.
+/// A script or transaction starts only while the reserve is free, and the gap keeps it free for them when replies fill the rest.
 ///
 /// @param roomBytes what all clients may take now
 /// @param roomBytesMax what they could take after the log and snapshots have returned what they have borrowed
-/// @param limitBytes above this, clients are disconnected
+/// @param excessBytes how far they may exceed the room before subscribers and stuck clients are disconnected
+/// @param slackBytes what the process really has free beyond that. Only above it are clients disconnected that make progress.
 /// @param takenBytes what they take
-public record PressureRules(long roomBytes, long roomBytesMax, long limitBytes, long takenBytes) {
+public record PressureRules(
+        long roomBytes, long roomBytesMax, long excessBytes, long slackBytes, long takenBytes) {
     /// Replies up to this size do not wait behind longer ones.
     public static final int SHORT_BYTES_MAX = 64 * 1024;
 
@@ -74,9 +76,17 @@ public record PressureRules(long roomBytes, long roomBytesMax, long limitBytes, 
         return takenBytes + bytes <= roomBytes - reserveBytes();
     }
 
-    /// The room shrinks when data grows. The margin keeps short commands running then, unless it shrinks faster than clients read.
+    long limitBytes() {
+        return roomBytes + excessBytes;
+    }
+
+    public long hardLimitBytes() {
+        return limitBytes() + slackBytes;
+    }
+
+    /// The room shrinks when data, the log or socket buffers grow. Short commands go on then, until memory really runs out.
     boolean admitsShort(long bytes) {
-        return takenBytes + bytes <= roomBytes + Math.max(0, limitBytes - roomBytes) / 2;
+        return takenBytes + bytes <= Math.max(roomBytes + excessBytes / 2, roomBytes + slackBytes);
     }
 
     /// For a short reply above [#unaskedBytes]. There are so many clients that such replies could fill the reserve.

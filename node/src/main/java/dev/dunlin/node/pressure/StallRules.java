@@ -38,7 +38,7 @@ final class StallRules {
 
     /// {@return whether a demand fits if it ignores its mark and its turn}
     ///
-    /// A client that holds input may take the reserve, because it can free that input only by finishing. A reply may not, except for the
+    /// A client that holds input may take the reserve and the slack, because it can free that input only by finishing. A reply may not, except for the
     /// part that clients behind it hold.
     boolean fitsBeyondMark(Place place, Demand demand, PressureRules rules) {
         return demand.isQuick() || missingBytes(place, demand, rules) <= 0;
@@ -47,7 +47,7 @@ final class StallRules {
     private long missingBytes(Place place, Demand demand, PressureRules rules) {
         long keptBytes =
                 place.inputBytes > 0
-                        ? 0
+                        ? -rules.slackBytes()
                         : Math.max(
                                 0,
                                 rules.reserveBytes()

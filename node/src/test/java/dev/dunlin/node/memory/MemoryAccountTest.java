@@ -188,4 +188,11 @@ class MemoryAccountTest {
         assertThat(POD.requestBytes(1288490188) / MIB).isEqualTo(145);
         assertThat(POD.requestBytes(Long.MAX_VALUE) / MIB).isEqualTo(16);
     }
+
+    @Test
+    void givenASmallLimit_whenTlsConnectionsAreCounted_thenTheyTakeASixteenthOfIt() {
+        assertThat(new BudgetRules(256 * MIB, 64 * MIB).tlsConnectionsMax()).isEqualTo(963);
+        assertThat(new BudgetRules(1024 * MIB, 256 * MIB).tlsConnectionsMax())
+                .isGreaterThan(10_000);
+    }
 }

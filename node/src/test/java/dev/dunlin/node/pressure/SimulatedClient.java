@@ -15,6 +15,8 @@ final class SimulatedClient implements Holder {
         READS_WHILE_SENDING,
         /// Reads only when it has sent a whole round.
         SENDS_ALL_FIRST,
+        /// Asks for its next job, and finishes the current one before it reads.
+        READS_LATE,
         STOPS_READING,
         STOPS_SENDING,
         /// Gets messages faster than it reads them.
@@ -31,9 +33,13 @@ final class SimulatedClient implements Holder {
             long startMs,
             long bytesPerStep) {
         boolean isHealthy() {
-            return habit == Habit.READS_WHILE_SENDING || habit == Habit.SENDS_ALL_FIRST;
+            return habit == Habit.READS_WHILE_SENDING
+                    || habit == Habit.READS_LATE
+                    || habit == Habit.SENDS_ALL_FIRST;
         }
     }
+
+    private static final long LATE_MS = 15_000;
 
     final Plan plan;
     final Place place;
@@ -95,6 +101,7 @@ final class SimulatedClient implements Holder {
     private void read() {
         boolean reads =
                 plan.habit != Habit.STOPS_READING
+                        && (plan.habit != Habit.READS_LATE || node.nowMs() - ranAtMs > LATE_MS)
                         && (plan.habit != Habit.SENDS_ALL_FIRST || sentBytes == roundBytes);
         if (reads && unreadBytes > 0) {
             unreadBytes -= Math.min(unreadBytes, plan.bytesPerStep);
@@ -124,7 +131,10 @@ final class SimulatedClient implements Holder {
         long missingBytes = Math.min(capacityBytes, neededBytes()) - keptBytes;
         return node.queue.isEmpty() || node.bug == Bug.UPLOADS_ASK_LATE
                 ? Math.max(SHORT_BYTES_MAX, missingBytes)
-                : Math.max(node.unaskedBytes(), missingBytes);
+                : keptBytes <= node.unaskedBytes()
+                        ? Math.max(
+                                RequestRoom.INCOMPLETE_BYTES_MIN, node.unaskedBytes() - keptBytes)
+                        : Math.max(node.unaskedBytes(), missingBytes);
     }
 
     /// {@return where the argument that is arriving ends}
@@ -321,9 +331,11 @@ final class SimulatedClient implements Holder {
     }
 
     @Override
-    public boolean hasWritten() {
-        return plan.round.stream()
-                .anyMatch(step -> step.kind() != Step.Kind.GET && step.kind() != Step.Kind.SCAN);
+    public boolean hasUnreadWriteReply() {
+        return unreadBytes > 0
+                && plan.round.stream()
+                        .anyMatch(step ->
+                                step.kind() != Step.Kind.GET && step.kind() != Step.Kind.SCAN);
     }
 
     String state() {

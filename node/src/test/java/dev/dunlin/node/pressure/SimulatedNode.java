@@ -57,7 +57,7 @@ final class SimulatedNode implements Meter {
     @Override
     public PressureRules rules(long unqueuedBytes, long moreBytes) {
         long room = roomBytes - borrowedBytes;
-        return new PressureRules(room, roomBytes, room + excessBytes, takenBytes);
+        return new PressureRules(room, roomBytes, excessBytes, 0, takenBytes);
     }
 
     @Override

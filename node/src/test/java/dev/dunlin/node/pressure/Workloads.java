@@ -83,6 +83,7 @@ record Workloads(Random random, long roomBytes) {
         return switch (group) {
             case PIPELINES, TRANSACTIONS ->
                     random.nextBoolean() ? Habit.SENDS_ALL_FIRST : Habit.READS_WHILE_SENDING;
+            case SCRIPTS -> random.nextInt(4) == 0 ? Habit.READS_LATE : Habit.READS_WHILE_SENDING;
             case STUCK_READERS -> Habit.STOPS_READING;
             case STUCK_SENDERS -> Habit.STOPS_SENDING;
             case SLOW_SUBSCRIBERS -> Habit.FALLS_BEHIND;

@@ -12,6 +12,7 @@ import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandRunner;
 import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -47,6 +48,10 @@ final class ScriptCalls {
             RespError.of(
                     "ERR the script has written more than can be buffered for replicas and the append-only file; write less in one script, or raise the memory limit (DUNLIN_DIRECT, if set)");
 
+    private static final RespError REPLY_TOO_LONG =
+            RespError.of(
+                    "ERR the reply of this write does not fit into a script's memory, so it has not run; take less at once, or raise the memory limit");
+
     /// The address and the length of an argument, in arrays that double.
     private static final int ARGUMENT_BYTES = 24;
 
@@ -59,9 +64,14 @@ final class ScriptCalls {
 
     private final ReplyWriter.Room room =
             new ReplyWriter.Room() {
-                // A script cannot wait.
+                // A script cannot wait. But a pop whose reply it could not take is refused before
+                // it removes anything.
                 @Override
-                public void require(long takenBytes, long moreBytes, long ownBytes) {}
+                public void require(long takenBytes, long moreBytes, long ownBytes) {
+                    if (!keeps(takenBytes, moreBytes, ownBytes) || !HeapBudget.hasRoom(ownBytes)) {
+                        throw new CommandException(REPLY_TOO_LONG);
+                    }
+                }
 
                 @Override
                 public boolean keeps(long takenBytes, long moreBytes, long ownBytes) {
@@ -70,6 +80,7 @@ final class ScriptCalls {
             };
 
     private long firstLogOffset;
+    private long changesAtCall;
     private final CommandContext ctx;
     private final Client client;
     private final BooleanSupplier loadsStoredLibrary;
@@ -95,6 +106,7 @@ final class ScriptCalls {
         this.ctx = ctx;
         this.client = client;
         this.args = new Args(ctx.keyspace().index(), ctx.services().clusterEnabled());
+        reply.unchanged(() -> ctx.changesOfCommands() == changesAtCall && !ctx.effects().hasOwn());
     }
 
     /// Called before a script runs.
@@ -218,6 +230,11 @@ final class ScriptCalls {
         }
         long mark = reply.mark();
         boolean dropped;
+        changesAtCall = ctx.changesOfCommands();
+        reply.mayWait(
+                command.has(Flag.WRITE) && !client.fromPrimary()
+                        ? ReplyWriter.Waiting.WHILE_UNCHANGED
+                        : ReplyWriter.Waiting.NEVER);
         reply.beginDroppable();
         try {
             runner.callInside(client, command, args, reply);

@@ -281,6 +281,35 @@ class MemoryBudgetTest {
         assertThat(claimed).containsOnly(jobs);
     }
 
+    @Test
+    void givenAScriptThatPopsMoreThanItCanTake_whenItRuns_thenTheJobsStay() {
+        RawConnection producer = connect();
+        for (int i = 0; i < 500; i++) {
+            producer.call("RPUSH", "jobs", ELEMENT);
+        }
+
+        assertThat(producer.call("EVAL", "return redis.call('lpop', KEYS[1], 500)", "1", "jobs"))
+                .startsWith("-ERR the reply of this write does not fit");
+
+        assertThat(producer.call("LLEN", "jobs")).isEqualTo(":500");
+    }
+
+    /// The data takes the room that the replies were given, but not the shares of the heap and the JVM.
+    @Test
+    void givenUnreadJobs_whenDataGrowsIntoTheirRoom_thenTheWorkersStillGetThem() {
+        RawConnection producer = connect();
+        for (int i = 0; i < 100; i++) {
+            producer.call("RPUSH", "jobs", ELEMENT + ELEMENT + ELEMENT + ELEMENT);
+        }
+        List<RawConnection> workers = sendFromEach(2, "LPOP jobs 50\r\n");
+        Await.until("they have popped", () -> node.ask("LLEN", "jobs").equals(":0"));
+
+        leaveRoom(8 * MIB);
+
+        assertThat(each(workers, worker -> worker.reply().length()))
+                .allMatch(bytes -> bytes > 50 * 400_000);
+    }
+
     /// Each client sends two transactions at once. The log shows the order in which they ran.
     @Test
     void givenTransactionsThatTakeTurns_whenOneEnds_thenItsClientsNextComesBehindTheOthers() {
