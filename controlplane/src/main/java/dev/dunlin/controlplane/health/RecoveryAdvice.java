@@ -57,7 +57,7 @@ record RecoveryAdvice(Survivors survivors, Inventory inventory) {
         String note =
                 survivors.silent().isEmpty()
                         ? "the newest copy of each stopped shard is promoted"
-                        : START_FIRST;
+                        : START_FIRST + survivors.doubt().map(doubt -> "; " + doubt).orElse("");
         if (doubtful.isEmpty()) {
             return Remedy.clusterctl("recover").noting(Advice.of(note, otherCopies(shards, null)));
         }

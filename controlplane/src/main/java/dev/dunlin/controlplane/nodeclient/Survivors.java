@@ -119,6 +119,16 @@ public record Survivors(ClusterSnapshot snapshot) {
         return !voting.voters().isEmpty() && !voting.hasMajorityWithout(this::isDown);
     }
 
+    /// {@return what the operator must rule out before a recovery; empty if a majority confirms this view}
+    ///
+    /// An old machine whose peers have all been replaced looks exactly like a survivor.
+    public Optional<String> doubt() {
+        return lacksMajority()
+                ? Optional.of(
+                        "first check that the nodes that answer are not old machines that were replaced: if the cluster runs elsewhere, a recovery makes a second one, so use a present member as the seed instead")
+                : Optional.empty();
+    }
+
     /// {@return whether the cluster cannot serve all slots again without an operator or the nodes that are down}
     public boolean needsRecovery() {
         return lacksMajority()

@@ -217,6 +217,18 @@ class OutageAdviceTest {
     }
 
     @Test
+    void givenNoMajorityConfirmsTheView_whenRecoveryIsAdvised_thenOldMachinesMustBeRuledOut()
+            throws Refused {
+        String doubt = "not old machines that were replaced";
+        lose(1, 4);
+        assertThat(check().getFirst().remedy().note()).doesNotContain(doubt);
+
+        lose(2, 5, 6);
+        assertThat(check().getFirst().remedy().note()).contains(doubt);
+        assertThat(plan(Recover.Missing.EMPTY).warnings()).anyMatch(text -> text.contains(doubt));
+    }
+
+    @Test
     void givenPrimariesThatWereMostKeepers_whenChecked_thenTheKeepersAreTheCause() {
         lossless = true;
         lose(1, 2);

@@ -122,6 +122,27 @@ final class LeadSources {
             }
 
             @Override
+            public void onSplit(String used, String other) {
+                noteOnce(
+                        "warning: "
+                                + used
+                                + " and "
+                                + other
+                                + " run as separate clusters with the same id, and "
+                                + used
+                                + " is used. One of them was probably replaced and has started again: compare them with --seed, stop the outdated nodes, and update the context's seeds");
+            }
+
+            @Override
+            public void onUnconfirmed(String used, Path directory) {
+                noteOnce(
+                        "warning: "
+                                + used
+                                + " is used, but it is alone after a recovery, and is not one of the members that were last seen. Check that it is not a machine that was replaced; if it is the right one, delete "
+                                + directory);
+            }
+
+            @Override
             public void onFileFailure(Path directory, IOException failure) {
                 // A container with typed seeds often has no writable home, and needs none.
                 if (context != null) {

@@ -117,15 +117,12 @@ public final class KnownNodes {
             // The caller compares the ids, and tells the user what the seeds lead to.
             found = rules.first(seeds(), "", () -> KnownCluster.NONE);
         }
-        found.ifPresent(node -> {
+        return found.map(node -> {
             if (node.isCurrent() && !known().includes(node)) {
                 forgetCluster();
             }
-            if (seedsDecide) {
-                leads.onFound(node, seeds(), recalled.get());
-            }
+            return seedsDecide ? leads.conclude(rules, node, seeds(), recalled.get()) : node;
         });
-        return found;
     }
 
     /// Without a context, its own files are the better lead, because their node ids also identify a cluster of Redis.

@@ -174,6 +174,7 @@ public final class Recover {
                         "stop "
                                 + names(survivors.silent())
                                 + " first, and keep their files: a node that returns and reaches none of the others cannot know of this recovery, and may serve old data"));
+        survivors.doubt().map(Advice::of).ifPresent(warnings::add);
         List<ClusterNode> unreachable =
                 survivors.silent().stream().filter(survivors::mayStillRun).toList();
         if (new Voting(snapshot).hasMajorityWithout(node -> !unreachable.contains(node))) {

@@ -183,10 +183,10 @@ public final class Discovery {
             if (found.isEmpty()) {
                 throw failure(rules.answers(), questions.failures());
             }
-            seen |= found.get().identity() != null;
-            last = found.get().isCurrent() ? found.get() : last;
-            leads.onFound(found.get(), given, recalled.get());
-            return found.get().address();
+            Candidate used = leads.conclude(rules, found.get(), given, recalled.get());
+            seen |= used.identity() != null;
+            last = used.isCurrent() ? used : last;
+            return used.address();
         }
     }
 

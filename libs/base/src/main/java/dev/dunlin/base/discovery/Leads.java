@@ -24,6 +24,14 @@ public final class Leads {
         /// No seed has led to the cluster, but this member has.
         default void onSeedsReplaced(String member) {}
 
+        /// See [Choice.Split].
+        default void onSplit(String used, String other) {}
+
+        /// See [Choice.Unconfirmed].
+        ///
+        /// @param directory where the members of the last run are remembered
+        default void onUnconfirmed(String used, Path directory) {}
+
         default void onFileFailure(Path directory, IOException failure) {}
     }
 
@@ -73,18 +81,43 @@ public final class Leads {
         return new KnownCluster(id, Set.of(), addresses);
     }
 
-    /// Takes note of the result of a search.
+    /// Ends a search. {@return the node to use} Its members replace the remembered ones only if there is no doubt about it.
     ///
     /// @param recalled whether the search has needed [#recall]
-    public void onFound(Candidate found, List<HostPort> seeds, boolean recalled) {
+    public Candidate conclude(
+            SearchRules rules, Candidate found, List<HostPort> seeds, boolean recalled) {
         if (!found.isCurrent()) {
-            return;
+            return found;
         }
-        if (recalled && !seeds.contains(found.address())) {
-            listener.onSeedsReplaced(found.address().toString());
+        Choice choice =
+                clusterId.isEmpty() || !clusterId.equals(found.clusterId()) || files.isEmpty()
+                        ? new Choice.Clear(found)
+                        : rules.compare(found, seeds, lastMembers());
+        switch (choice) {
+            case Choice.Split(Candidate used, Candidate other) ->
+                    listener.onSplit(used.address().toString(), other.address().toString());
+            case Choice.Unconfirmed _ ->
+                    listener.onUnconfirmed(
+                            found.address().toString(), files.getFirst().directory());
+            case Choice.Clear _ -> {
+                if (recalled && !seeds.contains(found.address())) {
+                    listener.onSeedsReplaced(found.address().toString());
+                }
+                if (found.identity() != null && !found.isolated()) {
+                    save(found.identity(), found.view().members());
+                }
+            }
         }
-        if (found.identity() != null && !found.isolated()) {
-            save(found.identity(), found.view().members());
+        return choice.used();
+    }
+
+    private List<HostPort> lastMembers() {
+        MemberFiles own = files.getFirst();
+        try {
+            return own.addresses();
+        } catch (IOException e) {
+            listener.onFileFailure(own.directory(), e);
+            return List.of();
         }
     }
 

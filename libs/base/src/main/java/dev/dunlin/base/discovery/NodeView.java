@@ -73,8 +73,14 @@ public record NodeView(HostPort address, List<ClusterNode> nodes, Map<String, St
 
     /// {@return whether a recovery has left only this node} Unlike other nodes that are alone, it proves that no other is a member.
     boolean isOnlySurvivor() {
-        return nodes.size() == 1
-                && hasSlots()
-                && Info.number(clusterInfo, "cluster_lost_nodes", 0) > 0;
+        return nodes.size() == 1 && hasSlots() && knowsOfRecovery();
+    }
+
+    boolean knowsOfRecovery() {
+        return Info.number(clusterInfo, "cluster_lost_nodes", 0) > 0;
+    }
+
+    boolean isAmong(List<HostPort> addresses) {
+        return addresses.contains(self().map(ClusterNode::address).orElse(address));
     }
 }

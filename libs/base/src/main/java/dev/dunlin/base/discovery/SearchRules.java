@@ -103,6 +103,47 @@ public final class SearchRules {
                 .orElse(found);
     }
 
+    /// Compares the result of a search for a cluster id with the members of the last run.
+    ///
+    /// Old machines that reach no member can confirm each other, or be recovered by mistake. They then look like a healthy cluster with
+    /// the right id. So a node that was not a member last time gives way to members that run without it, unless its epoch is higher. After a
+    /// recovery, even that proves nothing, because a recovery raises the epoch on either side.
+    ///
+    /// It asks no further node while the members are unchanged, except for other seeds after a recovery.
+    public Choice compare(Candidate found, List<HostPort> seeds, List<HostPort> lastMembers) {
+        NodeView view = found.view();
+        String id = found.clusterId();
+        if (!found.isCurrent() || id.isEmpty()) {
+            return new Choice.Clear(found);
+        }
+        var elsewhere = new ArrayList<>(lastMembers);
+        if (view.knowsOfRecovery()) {
+            elsewhere.addAll(seeds);
+        }
+        elsewhere.removeAll(view.members());
+        Candidate other =
+                best(
+                                elsewhere,
+                                id,
+                                each ->
+                                        each.clusterId().equals(id)
+                                                && !each.isolated()
+                                                && !each.view().lists(view))
+                        .filter(Candidate::isCurrent)
+                        .orElse(null);
+        boolean isNew = !lastMembers.isEmpty() && !view.isAmong(lastMembers);
+        if (other == null) {
+            return isNew && view.isOnlySurvivor()
+                    ? new Choice.Unconfirmed(found)
+                    : new Choice.Clear(found);
+        }
+        boolean isAhead =
+                view.currentEpoch() > other.view().currentEpoch() && !view.knowsOfRecovery();
+        return isNew && !isAhead && other.view().isAmong(lastMembers)
+                ? new Choice.Split(other, found)
+                : new Choice.Split(found, other);
+    }
+
     /// A later search, when the seeds may have left the cluster. {@return the same as [#first]}
     ///
     /// Another cluster is accepted only if the last one is gone, and then only through a seed, or if it has most nodes of the last one. The

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.discovery;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.cluster.ClusterNodesParser;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.discovery.Candidate.Standing;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,6 +16,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -24,6 +27,9 @@ class SearchRulesTest {
 
     private final Map<HostPort, NodeView> running = new HashMap<>();
     private final List<HostPort> asked = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
+
+    @TempDir Path state;
 
     private static HostPort at(int node) {
         return new HostPort("10.0.0.1", node % 10);
@@ -127,6 +133,112 @@ class SearchRulesTest {
 
         cluster(OTHER, 14, 15);
         assertThat(rules().unlessOutdated(seed, all(1), () -> known)).isEqualTo(seed);
+    }
+
+    private void report(String field, int value, int... nodes) {
+        IntStream.of(nodes)
+                .forEach(node ->
+                        requireNonNull(running.get(at(node))).clusterInfo().put(field, "" + value));
+    }
+
+    private void recoverAlone(int node, int epoch) {
+        cluster(SHOP, node);
+        report("cluster_lost_nodes", 1, node);
+        report("cluster_current_epoch", epoch, node);
+    }
+
+    /// {@return the node that a command with a context uses}
+    private HostPort command(int... seeds) {
+        notes.clear();
+        var listener =
+                new Leads.Listener() {
+                    @Override
+                    public void onSplit(String used, String other) {
+                        notes.add("split");
+                    }
+
+                    @Override
+                    public void onUnconfirmed(String used, Path directory) {
+                        notes.add("unconfirmed");
+                    }
+                };
+        var leads = new Leads(SHOP, List.of(state), List::of, listener);
+        SearchRules rules = rules();
+        Candidate found = rules.first(all(seeds), SHOP, leads::recall).orElseThrow();
+        found = rules.unlessOutdated(found, all(seeds), leads::recall);
+        return leads.conclude(rules, found, all(seeds), false).address();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {20, 50})
+    void givenAReplacedSeedThatWasRecovered_whenTheMembersAreRemembered_thenTheyStayInUse(
+            int epoch) {
+        cluster(SHOP, 4, 5, 6);
+        report("cluster_current_epoch", 37, 4, 5, 6);
+        command(4);
+        recoverAlone(1, epoch);
+
+        assertThat(List.of(command(1), command(1))).containsOnly(at(4));
+        assertThat(notes).containsExactly("split");
+    }
+
+    @Test
+    void givenOldMachinesThatConfirmEachOther_whenEitherSideIsRemembered_thenTheNewerIsUsed() {
+        cluster(SHOP, 1, 2);
+        command(1);
+        cluster(SHOP, 4, 5, 6);
+        report("cluster_current_epoch", 7, 4, 5, 6);
+        assertThat(command(4)).isEqualTo(at(4));
+        assertThat(notes).containsExactly("split");
+
+        running.keySet().removeAll(all(1, 2));
+        command(4);
+        assertThat(notes).isEmpty();
+
+        cluster(SHOP, 1, 2);
+        assertThat(command(1)).isEqualTo(at(4));
+    }
+
+    @Test
+    void givenARecoveredOldSeed_whenTheMembersAreDownForAWhile_thenTheyAreNotForgotten() {
+        cluster(SHOP, 4, 5, 6);
+        command(4);
+        running.clear();
+        recoverAlone(1, 20);
+        assertThat(command(1)).isEqualTo(at(1));
+        assertThat(notes).containsExactly("unconfirmed");
+
+        cluster(SHOP, 4, 5, 6);
+        assertThat(command(1)).isEqualTo(at(4));
+    }
+
+    @Test
+    void givenSeedsOnBothSides_whenNothingIsRemembered_thenEachRunReportsIt() {
+        cluster(SHOP, 4, 5, 6);
+        recoverAlone(1, 20);
+
+        assertThat(List.of(command(1, 4), command(1, 4))).containsOnly(at(1));
+        assertThat(notes).containsExactly("split");
+    }
+
+    @Test
+    void givenAMemberThatWasRecovered_whenALostOneBootsAgain_thenTheSurvivorIsUsed() {
+        cluster(SHOP, 1, 2, 3);
+        command(1);
+        running.remove(at(3));
+        recoverAlone(1, 20);
+
+        assertThat(command(1)).isEqualTo(at(1));
+        assertThat(notes).isEmpty();
+    }
+
+    @Test
+    void givenUnchangedMembers_whenACommandRuns_thenNoFurtherSeedIsAsked() {
+        cluster(SHOP, 1, 2, 3);
+        command(1, 9);
+        command(1, 9);
+
+        assertThat(asked).isSubsetOf(all(1, 2, 3));
     }
 
     @Test
