@@ -24,6 +24,8 @@ public final class ClusterCtl {
         if (System.getProperty("logback.configurationFile") == null) {
             System.setProperty("logback.configurationFile", "cli-logback.xml");
         }
+        // A failover can move a name, and the JVM would keep its old address for 30 s.
+        System.getProperties().putIfAbsent("sun.net.inetaddr.ttl", "1");
         shortenStart();
         int status = run(systemTerminal(), Environment.system(), args);
         // System.exit searches every jar for a logger, so it is called only if returning will not

@@ -99,6 +99,31 @@ class ImportHostedTest {
     }
 
     @Test
+    void givenAnAddressThatMovesWhileTheOldServerStaysUp_whenImported_thenNoStaleCopyIsExact()
+            throws Exception {
+        TestServers promoted = open.add(TestServers.of(temp, Judge.REDIS_8_8));
+        source.run("MSET a 1 b 2", "CONFIG SET repl-diskless-sync-delay 0");
+        promoted.run("MSET a 1 b 2 c 3");
+        ServiceProxy proxy = open.add(new ServiceProxy(source.port(0), command -> command));
+        Background scanning = follow(proxy);
+        proxy.moveTo(promoted.port(0));
+
+        assertThat(scanning.stop()).contains("clients can switch now");
+        assertThat(target.contents()).containsOnlyKeys("a", "b", "c");
+
+        target.empty();
+        proxy.moveTo(source.port(0));
+        Background replicating =
+                open.add(target.start("import", "--follow", "--from", proxy.address()))
+                        .awaitOutput("in sync");
+        proxy.moveTo(promoted.port(0));
+
+        assertThat(replicating.stop(4))
+                .contains("now leads to another server")
+                .doesNotContain("clients can switch now");
+    }
+
+    @Test
     void givenAProxyThatScansOneOfTwoShards_whenImported_thenNoCommandCallsThatExact()
             throws Exception {
         source.run("DEBUG POPULATE 1000");

@@ -35,13 +35,16 @@ final class ServiceProxy implements Closeable {
     /// The password of each command's connection.
     private final List<String> senders = new CopyOnWriteArrayList<>();
 
+    private volatile int port;
+
     /// @param rewrite gives the command that the server gets in place of a client's
     ServiceProxy(int port, UnaryOperator<List<String>> rewrite) throws IOException {
+        this.port = port;
         this.rewrite = rewrite;
         untilClosed(() -> {
             while (true) {
                 Socket client = listener.accept();
-                var server = new Socket(InetAddress.getLoopbackAddress(), port);
+                var server = new Socket(InetAddress.getLoopbackAddress(), this.port);
                 client.setTcpNoDelay(true);
                 server.setTcpNoDelay(true);
                 untilClosed(() -> server.getInputStream().transferTo(client.getOutputStream()));
@@ -102,6 +105,11 @@ final class ServiceProxy implements Closeable {
                 login.getKey().close();
             }
         }
+    }
+
+    /// Leads new connections to another server. Open ones stay where they are.
+    void moveTo(int otherPort) {
+        port = otherPort;
     }
 
     String address() {

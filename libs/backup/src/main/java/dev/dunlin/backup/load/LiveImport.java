@@ -252,6 +252,12 @@ public final class LiveImport {
         long writes = tally.ofClients().sum();
         pause(ROUND_PERIOD);
         catchUp(inputs);
+        if (source.redial(progress::note)) {
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    source.name() + " now leads to another server, whose writes were not copied",
+                    "import again with --flush");
+        }
         return tally.ofClients().sum() == writes;
     }
 

@@ -30,6 +30,9 @@ final class ScanFollow {
     /// So long, the source must have no write at the end. A slower writer is not noticed.
     private static final Duration QUIET_TIME = Duration.ofSeconds(1);
 
+    /// A failover that is only found at the end puts a whole scan into the pause.
+    private static final Duration REDIAL_PERIOD = Duration.ofSeconds(10);
+
     /// So many large keys get a line of their own.
     private static final int NAMED_KEYS_MAX = 5;
 
@@ -88,12 +91,17 @@ final class ScanFollow {
         Duration previous = Duration.ZERO;
         Duration quiet;
         long writtenNs = System.nanoTime();
+        long dialedNs = writtenNs;
         int scans = 0;
         boolean allowed = false;
         do {
             if (told == Pace.CATCHING_UP) {
                 progress.begin("catching up", backlog());
                 progress.detail(backlog() + " changed keys to copy");
+            }
+            if (since(dialedNs).compareTo(REDIAL_PERIOD) >= 0) {
+                shards.redial();
+                dialedNs = System.nanoTime();
             }
             long beganNs = System.nanoTime();
             List<Round> rounds = round(Scope.USUAL);
@@ -189,6 +197,7 @@ final class ScanFollow {
                 libraries = now;
                 Parallel.pause(QUIET_TIME);
                 last = shards.each(shard -> shard.round(pass, copied, Scope.CONFIRMING));
+                shards.redial();
             }
             if (!shards.renew() && last.isPresent()) {
                 return worst(last.orElseThrow());

@@ -33,6 +33,7 @@ final class ShardFollowers implements Closeable {
     private final Set<String> followedIds = new HashSet<>();
     private List<ShardFollower> followers = List.of();
     private int repeats;
+    private String redialWarning = "";
 
     ShardFollowers(Servers source, ReadBudget budget, Path scratch, Progress progress) {
         this.source = source;
@@ -77,6 +78,16 @@ final class ShardFollowers implements Closeable {
             repeats = 0;
         }
         return renewed;
+    }
+
+    /// Lets the next [#renew] notice that the source's address leads to another server.
+    void redial() throws IOException {
+        source.redial(warning -> {
+            if (!warning.equals(redialWarning)) {
+                redialWarning = warning;
+                progress.note(warning);
+            }
+        });
     }
 
     private BackupException cause() {

@@ -49,6 +49,7 @@ record SourceScan(List<PayloadSpool> inputs, Verdict verdict, String server) {
                     "scanning", parts.stream().mapToLong(part -> part.before.info().keys()).sum());
             Parallel.map(parts, SHARDS_AT_ONCE, part -> download(part, source, budget, progress));
         }
+        source.redial(progress::note);
         // The keys of a slot that has moved may have been missed on both sides.
         source.requireUnchanged(shards);
         var scan = new SourceScan(parts.stream().map(Part::spool).toList(), Verdict.EXACT, "");

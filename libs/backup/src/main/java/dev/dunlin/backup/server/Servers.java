@@ -26,8 +26,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -256,6 +258,33 @@ public final class Servers implements Closeable {
         } catch (IOException e) {
             link.close();
             throw e;
+        }
+    }
+
+    /// Replaces the shared connection to a single server, so that [#shards] shows the one that new clients reach. After a failover behind
+    /// one address, open connections can stay with the old primary. The nodes of a cluster report a failover themselves.
+    ///
+    /// The old connection stays if no new one is possible, because a token may have expired.
+    ///
+    /// @return whether another server answers now
+    public synchronized boolean redial(Consumer<String> warnings) throws IOException {
+        try {
+            HostPort address = seed();
+            ServerInfo before = ask(address, Link::info);
+            if (before.number("cluster_enabled") != 0) {
+                return false;
+            }
+            Link fresh = connect(address);
+            Objects.requireNonNull(links.put(address, fresh)).close();
+            return !ask(address, Link::info).text("run_id").equals(before.text("run_id"));
+        } catch (BackupException e) {
+            Parallel.giveWay();
+            warnings.accept(
+                    "warning: cannot check whether "
+                            + name()
+                            + " still leads to the same server, so make sure that it has had no failover: "
+                            + e.getMessage());
+            return false;
         }
     }
 
