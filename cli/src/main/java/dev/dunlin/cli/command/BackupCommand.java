@@ -223,8 +223,7 @@ final class BackupCommand implements Callable<Integer> {
             return Results.made(made, List.of(), warnings, run.seconds());
         }
         RetentionPlan plan =
-                new Pruner(store, run.progress())
-                        .prune(retention, made.stored(), incidents.report());
+                new Pruner(store, run.progress()).prune(retention, made, incidents.report());
         warnings.addAll(warn(run, RetentionView.warnings(plan)));
         return RetentionView.withHoldsInDocument(
                 Results.made(made, plan.deleted(), warnings, run.seconds()),

@@ -163,6 +163,19 @@ class RestartLossTest {
     }
 
     @Test
+    void givenALossThatIsAcceptedAtOnce_whenBackupsArePruned_thenTheLastOneBeforeItIsHeld()
+            throws Exception {
+        shop.clusterctl(0, "backup", place, "--keep", 1);
+        loseFiles();
+        shop.run("SET order:3 open", "SET order:4 open");
+        shop.clusterctl(0, "accept-data-loss", shop.address(), "--yes");
+
+        assertThat(shop.clusterctl(0, "backup", place, "--keep", 1))
+                .contains("is held until", "from before a loss of data")
+                .doesNotContain("Deleted", "lacks the lost writes");
+    }
+
+    @Test
     void givenNoBackup_whenTheLossIsAccepted_thenCheckPassesAlsoAfterARestart() throws Exception {
         loseFiles();
 

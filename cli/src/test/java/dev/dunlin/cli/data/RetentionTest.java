@@ -55,6 +55,26 @@ class RetentionTest {
     }
 
     @Test
+    void givenAShardWhoseKeysWereDeleted_whenItGetsAFullSlot_thenTheBackupBeforeIsHeld(
+            @TempDir Path temp) throws Exception {
+        try (TestServers three = TestServers.ofDunlins(temp, 3)) {
+            // The tag b is in the slot 3300 of the first shard, and c is in the second.
+            String each =
+                    "for i=1,200 do redis.call(ARGV[1],KEYS[1]..i,unpack(ARGV,2)) end return 1";
+            three.call("EVAL", each, 1, "{b}", "SET", "v");
+            three.call("EVAL", each, 1, "{c}", "SET", "v");
+            three.clusterctl(0, "backup", place, "--keep", 1);
+            three.call("EVAL", each, 1, "{c}", "DEL");
+            three.clusterctl(
+                    0, "reshard", "--slots", 3300, "--to", "127.0.0.1:" + three.port(1), "--yes");
+
+            assertThat(three.clusterctl(0, "backup", place, "--keep", 1))
+                    .contains("a drop from 200 to 0 keys in the slots")
+                    .doesNotContain("Deleted");
+        }
+    }
+
+    @Test
     void givenAFlushAndOneNewKey_whenBackupsRotate_thenTheLastGoodOneStaysUntilItIsReleased()
             throws IOException {
         String good = backUpAndKeepOne();

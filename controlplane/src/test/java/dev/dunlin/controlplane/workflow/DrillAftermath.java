@@ -13,7 +13,7 @@ import java.util.TreeSet;
 
 /// The nights after a disaster, and the oracle for the writes that a backup has had.
 ///
-/// Clients write, the backup job runs, and the cluster may be restarted or flushed. The operator reads `check` only after some nights, which
+/// Clients write, the backup job runs, and the cluster may be restarted or flushed. The operator reads `check` at once, or only after some nights, which
 /// may be longer than a backup is held.
 final class DrillAftermath {
     private static final Duration HOLD = Duration.ofDays(Retention.HOLD_DAYS_DEFAULT);
@@ -34,6 +34,11 @@ final class DrillAftermath {
 
     private long flushedUntilMs;
 
+    /// The last backup from before a loss that was resolved before the job ran, and until when it must stay.
+    private String beforeResolved = "";
+
+    private long resolvedUntilMs;
+
     DrillAftermath(
             DrillCluster cluster, DrillOperator operator, DrillBackups backups, Random random) {
         this.cluster = cluster;
@@ -49,6 +54,9 @@ final class DrillAftermath {
         int nights = 2 + random.nextInt(4);
         int attended = random.nextInt(nights);
         int flush = random.nextInt(4 * nights);
+        if (random.nextInt(3) == 0 && cluster.reportsALoss()) {
+            resolveBeforeTheJobRuns();
+        }
         for (int night = 0; night < nights; night++) {
             if (night == flush) {
                 flush();
@@ -73,6 +81,17 @@ final class DrillAftermath {
         if (cluster.hadAFalseAlarm()) {
             operator.wrong.add("a node has reported a loss, but its shard had all its writes");
         }
+    }
+
+    /// The hold does not depend on whether the job has seen the loss while it was unresolved.
+    private void resolveBeforeTheJobRuns() throws Exception {
+        var last = backups.kept.lastEntry();
+        if (last != null && !DrillWrites.keys(last.getValue().writes()).isEmpty()) {
+            beforeResolved = last.getKey();
+            resolvedUntilMs = cluster.nowMs() + HOLD.toMillis();
+        }
+        operator.resolveLosses(backups.kept);
+        judge();
     }
 
     private void flush() {
@@ -114,6 +133,9 @@ final class DrillAftermath {
         }
         if (!areInABackup(lost)) {
             operator.wrong.add("retention has deleted the last copy of lost writes");
+        }
+        if (cluster.nowMs() < resolvedUntilMs && !backups.kept.containsKey(beforeResolved)) {
+            operator.wrong.add("retention has deleted the last backup from before a resolved loss");
         }
         if (cluster.nowMs() < flushedUntilMs && !areInABackup(flushed)) {
             operator.wrong.add("retention has deleted the last backup from before a flush");

@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane.workflow;
 
 import dev.dunlin.base.cluster.BackupName;
+import dev.dunlin.base.cluster.ResolvedLoss;
 import dev.dunlin.base.cluster.RestartLoss;
 import dev.dunlin.base.retention.Census;
 import dev.dunlin.base.retention.ClusterReport;
@@ -83,6 +84,11 @@ final class DrillBackups {
             }
             for (RestartLoss loss : RestartLoss.of(node.moreInfo)) {
                 incidents.add(incident(Incident.Kind.LOSS, loss.restartMs(), loss.restartMs()));
+            }
+            for (ResolvedLoss resolved : ResolvedLoss.of(node.moreInfo)) {
+                Incident loss = incident(Incident.Kind.LOSS, resolved.unixMs(), resolved.unixMs());
+                incidents.add(
+                        new Incident(loss.kind(), loss.id(), loss.timeMs(), loss.text(), true));
             }
             long flushMs = cluster.disk(node).flushMs;
             if (flushMs > 0) {

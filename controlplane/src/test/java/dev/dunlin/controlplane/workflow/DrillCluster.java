@@ -265,7 +265,7 @@ final class DrillCluster {
                                 .toList());
         up().forEach(node -> disk(node).known.put(place, copy));
         if (place.equals(BACKUP)) {
-            up().forEach(node -> tell(node, RestartLossRules::backupMade));
+            up().forEach(node -> tell(node, rules -> rules.backupMade(nowMs)));
             settle();
         }
     }
@@ -655,10 +655,7 @@ final class DrillCluster {
                         disk.known.values().stream(),
                         serves || disk.fromFiles ? Stream.of() : lastServed.values().stream())
                 .forEach(copy -> info.put(KnownCopy.FIELD_PREFIX + info.size(), copy.toString()));
-        disk.restarts
-                .rules
-                .losses()
-                .forEach(loss -> info.put(RestartLoss.FIELD_PREFIX + info.size(), loss.encode()));
+        info.putAll(disk.restarts.rules.fields());
         disk.setAside
                 .keySet()
                 .forEach(
@@ -674,6 +671,9 @@ final class DrillCluster {
                         "ERR Node " + gone.id + " answers on the cluster bus, so it is not lost");
             }
             lost.add(gone.id);
+            if (!gone.slots.isEmpty()) {
+                disk(node).restarts.rules.primaryLost(nowMs);
+            }
             if (bug != Bug.LOST_NODES_ARE_FORGOTTEN && node.known.contains(gone.id)) {
                 disk(node)
                         .known

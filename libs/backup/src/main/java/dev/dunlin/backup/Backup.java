@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup;
 
+import dev.dunlin.base.cluster.Slot;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -40,7 +42,7 @@ import java.util.stream.IntStream;
 /// Thread: the caller's, which waits for one thread per shard.
 public final class Backup {
     /// A backup that was just made.
-    public record Made(StoredBackup stored, List<KnownCopy.Part> parts) {
+    public record Made(StoredBackup stored, List<KnownCopy.Part> parts, List<Integer> keysBySlot) {
         public long keys() {
             return parts.stream().mapToLong(KnownCopy.Part::keys).sum();
         }
@@ -215,27 +217,29 @@ public final class Backup {
                     StoredBackup.CONFIGURATION,
                     source.configuration().get().text().getBytes(ISO_8859_1));
         }
+        var keysBySlot = new AtomicIntegerArray(Slot.COUNT);
         List<KnownCopy.Part> parts =
                 Parallel.map(
                         List.copyOf(files.entrySet()),
                         files.size(),
-                        each ->
-                                file(
-                                        each.getValue().file(),
-                                        out ->
-                                                new KnownCopy.Part(
-                                                        each.getKey().shard().slots(),
-                                                        IntStream.of(
-                                                                        each.getKey()
-                                                                                .copy(
-                                                                                        out, phase,
-                                                                                        false))
-                                                                .asLongStream()
-                                                                .sum())));
+                        each -> {
+                            Snapshot snapshot = each.getKey();
+                            SlotSet slots = snapshot.shard().slots();
+                            int[] keys =
+                                    file(
+                                            each.getValue().file(),
+                                            out -> snapshot.copy(out, phase, false));
+                            slots.forEach(slot -> keysBySlot.set(slot, keys[slot]));
+                            return new KnownCopy.Part(
+                                    slots, IntStream.of(keys).asLongStream().sum());
+                        });
         var lines = new StringBuilder();
         sums.forEach((name, sum) -> lines.append(sum).append("  ").append(name).append('\n'));
         put(StoredBackup.SUMS, lines.toString().getBytes(UTF_8));
-        return new Made(StoredBackup.at(store, folder), parts);
+        return new Made(
+                StoredBackup.at(store, folder),
+                parts,
+                IntStream.range(0, Slot.COUNT).mapToObj(keysBySlot::get).toList());
     }
 
     private void put(String name, byte[] content) throws IOException {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup;
 
+import dev.dunlin.base.cluster.ResolvedLoss;
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.base.advice.Advice;
@@ -85,12 +86,7 @@ public final class NodeIncidents {
         long aheadMs = info.clockAheadOfMs(nowMs);
         clocksAheadMs.add(aheadMs);
         for (RestartLoss loss : RestartLoss.of(info.fields())) {
-            incidents.add(
-                    new Incident(
-                            Incident.Kind.LOSS,
-                            "loss " + loss.restartMs(),
-                            past(loss.restartMs() - aheadMs, nowMs),
-                            "a loss of data on " + node + " at " + time(loss.restartMs())));
+            addLoss(lossOn(node), loss.restartMs(), past(loss.restartMs() - aheadMs, nowMs), false);
             if (!loss.isRoutine()) {
                 warnings.add(
                         Advice.of(
@@ -100,6 +96,14 @@ public final class NodeIncidents {
                                         + ". This backup lacks the lost writes; see ",
                                 clusterctl("check")));
             }
+        }
+        for (ResolvedLoss loss : ResolvedLoss.of(info.fields())) {
+            String what =
+                    switch (loss.cause()) {
+                        case RESTART -> lossOn(node);
+                        case RECOVERY -> "the recovery of a lost primary";
+                    };
+            addLoss(what, loss.unixMs(), past(loss.unixMs() - aheadMs, nowMs), true);
         }
         info.fields()
                 .forEach((name, value) -> {
@@ -118,6 +122,21 @@ public final class NodeIncidents {
                                                 + time(unixMs)));
                     }
                 });
+    }
+
+    private static String lossOn(HostPort node) {
+        return "a loss of data on " + node;
+    }
+
+    /// A loss keeps its id when it is resolved, so it causes only one hold.
+    private void addLoss(String what, long nodeMs, long timeMs, boolean resolved) {
+        incidents.add(
+                new Incident(
+                        Incident.Kind.LOSS,
+                        "loss " + nodeMs,
+                        timeMs,
+                        what + " at " + time(nodeMs),
+                        resolved));
     }
 
     /// A time in the future shows that the node's clock was set back since, so it says nothing.

@@ -34,9 +34,10 @@ public final class Pruner {
         this.progress = progress;
     }
 
-    /// Stores the holds with `made`, and then deletes the backups that do not stay.
-    public RetentionPlan prune(Retention retention, StoredBackup made, ClusterReport report)
+    /// Stores the holds with `backup`, and then deletes the backups that do not stay.
+    public RetentionPlan prune(Retention retention, Backup.Made backup, ClusterReport report)
             throws IOException {
+        StoredBackup made = backup.stored();
         List<StoredBackup> folders = catalog.folders();
         RetentionPlan plan =
                 RetentionRules.plan(
@@ -45,7 +46,7 @@ public final class Pruner {
                                 folders.stream()
                                         .filter(each -> !each.name().equals(made.name()))
                                         .toList()),
-                        made.listed(made.state(), progress),
+                        made.listed(made.state(), progress).withKeysBySlot(backup.keysBySlot()),
                         report);
         made.ledgerFile().write(plan.ledger());
         Set<String> deleted = Set.copyOf(plan.deleted());

@@ -17,7 +17,6 @@ import dev.dunlin.node.config.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -133,15 +132,12 @@ public final class RestartLosses {
 
     /// {@return the fields of INFO}
     public Map<String, String> fields() {
-        Map<String, String> fields = new LinkedHashMap<>();
-        rules.losses()
-                .forEach(loss ->
-                        fields.put(RestartLoss.FIELD_PREFIX + fields.size(), loss.encode()));
-        return fields;
+        return rules.fields();
     }
 
     public void backupMade() {
-        rules.backupMade();
+        rules.backupMade(wallClockMs.getAsLong());
+        store();
     }
 
     /// See [RestartLoss#afterLoad].
@@ -153,6 +149,12 @@ public final class RestartLosses {
     /// An operator gives the lost writes up.
     public void accept() {
         rules.accept();
+        store();
+    }
+
+    /// See [RestartLossRules#primaryLost].
+    public void primaryLost() {
+        rules.primaryLost(wallClockMs.getAsLong());
         store();
     }
 

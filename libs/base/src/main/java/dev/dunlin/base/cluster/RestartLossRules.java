@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.cluster;
 
+import dev.dunlin.base.cluster.ResolvedLoss.Cause;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -16,17 +20,20 @@ public final class RestartLossRules {
     /// While clients write, [Served] is at most this old.
     static final long RECORD_MS = 60_000;
 
-    /// `appendfsync everysec` may lose so much without a fault of the files.
+    /// `appendfsync everysec` may lose so much without a fault of the files. That does not excuse writes that a backup has.
     private static final long SYNC_LAG_MS = 3_000;
 
     /// The time in the files is only so exact.
     private static final long ROUNDING_MS = 200;
 
     private static final int LOSSES_MAX = 8;
+    private static final int RESOLVED_MAX = 16;
+    private static final long SAME_RECOVERY_MS = 1_000;
 
     private static final String SERVED = "served ";
     private static final String SUSPECTED = "suspected ";
     private static final String LOST = "lost ";
+    private static final String RESOLVED = "resolved ";
 
     public enum Role {
         /// It serves, and no other node vouches for its data.
@@ -71,7 +78,8 @@ public final class RestartLossRules {
         static final Write UNKNOWN = new Write(0, null);
     }
 
-    private record Served(long keys, long countedMs, Write write) {
+    /// @param backupMs the Unix time up to which a backup may have the writes; 0 without one, and in releases up to 1.2.0
+    private record Served(long keys, long countedMs, Write write, long backupMs) {
         static Served parse(String text) {
             Fields fields = Fields.parse(text);
             return new Served(
@@ -79,7 +87,8 @@ public final class RestartLossRules {
                     fields.number("counted"),
                     new Write(
                             fields.number("write"),
-                            fields.optional("position").map(LogPosition::parse).orElse(null)));
+                            fields.optional("position").map(LogPosition::parse).orElse(null)),
+                    fields.optional("backup").map(Long::parseLong).orElse(0L));
         }
 
         String encode() {
@@ -87,6 +96,7 @@ public final class RestartLossRules {
                     .add("keys", keys)
                     .add("counted", countedMs)
                     .add("write", write.unixMs)
+                    .add("backup", backupMs)
                     .addAll("position", Stream.ofNullable(write.position).toList())
                     .encode();
         }
@@ -101,7 +111,11 @@ public final class RestartLossRules {
     /// The oldest first.
     private final List<RestartLoss> losses = new ArrayList<>();
 
+    /// The oldest first.
+    private final List<ResolvedLoss> resolved = new ArrayList<>();
+
     private @Nullable Tick last;
+    private long backupMs;
     private Write write = Write.UNKNOWN;
     private boolean recordDue;
 
@@ -112,10 +126,13 @@ public final class RestartLossRules {
             String rest = line.substring(line.indexOf(' ') + 1);
             if (line.startsWith(SERVED)) {
                 served = Served.parse(rest);
+                backupMs = served.backupMs;
             } else if (line.startsWith(SUSPECTED)) {
                 suspected = loss(rest);
             } else if (line.startsWith(LOST)) {
                 losses.add(loss(rest));
+            } else if (line.startsWith(RESOLVED)) {
+                resolved.addAll(ResolvedLoss.parse(rest));
             }
         }
     }
@@ -135,11 +152,24 @@ public final class RestartLossRules {
             lines.add(SUSPECTED + suspected.encode());
         }
         losses.forEach(loss -> lines.add(LOST + loss.encode()));
+        if (!resolved.isEmpty()) {
+            lines.add(RESOLVED + ResolvedLoss.encode(resolved));
+        }
         return lines;
     }
 
     public List<RestartLoss> losses() {
         return List.copyOf(losses);
+    }
+
+    /// {@return the fields of INFO}
+    public Map<String, String> fields() {
+        Map<String, String> fields = new LinkedHashMap<>();
+        losses.forEach(loss -> fields.put(RestartLoss.FIELD_PREFIX + fields.size(), loss.encode()));
+        if (!resolved.isEmpty()) {
+            fields.put(ResolvedLoss.FIELD, ResolvedLoss.encode(resolved));
+        }
+        return fields;
     }
 
     /// A suspicion of an earlier start stays, because that start has written new files. Only offsets can show that the right ones are back.
@@ -186,7 +216,8 @@ public final class RestartLossRules {
         if (files != null && written != null && files.isComparableWith(written)) {
             return written.inShard().isAheadOf(files.inShard());
         }
-        long toleranceMs = loaded.keys > 0 && loaded.appendOnly ? SYNC_LAG_MS : ROUNDING_MS;
+        boolean mayLag = loaded.keys > 0 && loaded.appendOnly && loaded.filesMs >= before.backupMs;
+        long toleranceMs = mayLag ? SYNC_LAG_MS : ROUNDING_MS;
         return (loaded.keys == 0 && loaded.filesMs == 0)
                 || loaded.filesMs + toleranceMs < before.write.unixMs;
     }
@@ -222,7 +253,7 @@ public final class RestartLossRules {
             return confirmed;
         }
         recordDue = false;
-        served = new Served(tick.keys, tick.unixMs, write);
+        served = new Served(tick.keys, tick.unixMs, write, backupMs);
         return true;
     }
 
@@ -255,7 +286,7 @@ public final class RestartLossRules {
     }
 
     private boolean isRecordDue(Tick tick) {
-        Served stored = Objects.requireNonNullElse(served, new Served(0, 0, Write.UNKNOWN));
+        Served stored = Objects.requireNonNullElse(served, new Served(0, 0, Write.UNKNOWN, 0));
         if (served == null && tick.keys == 0) {
             return false;
         }
@@ -266,24 +297,55 @@ public final class RestartLossRules {
     }
 
     /// Files that are older than this backup must be noticed, or it is replaced by one of them.
-    public void backupMade() {
+    ///
+    /// The record changes at once, because the node may stop before the next tick. That tick adds the writes since the last one.
+    public void backupMade(long unixMs) {
+        backupMs = unixMs;
         recordDue = true;
+        if (served != null && last != null && last.role == Role.SERVING) {
+            served = new Served(last.keys, last.unixMs, write, backupMs);
+        }
     }
 
     /// See [RestartLoss#afterLoad].
     public void restored(SlotSet slots, long copyMs, long keptKeys) {
         losses.replaceAll(loss -> loss.afterLoad(slots, copyMs, keptKeys));
-        losses.removeIf(loss -> loss.slots().isEmpty());
+        resolve(loss -> loss.slots().isEmpty());
     }
 
     public void accept() {
-        losses.clear();
+        resolve(_ -> true);
+    }
+
+    private void resolve(Predicate<RestartLoss> which) {
+        losses.stream()
+                .filter(which)
+                .forEach(loss -> remember(new ResolvedLoss(Cause.RESTART, loss.restartMs())));
+        losses.removeIf(which);
+    }
+
+    /// A recovery has declared a primary with slots lost. It does so for one after the other, and those count as one loss.
+    public void primaryLost(long unixMs) {
+        if (resolved.stream()
+                .noneMatch(loss ->
+                        loss.cause() == Cause.RECOVERY
+                                && Math.abs(unixMs - loss.unixMs()) < SAME_RECOVERY_MS)) {
+            remember(new ResolvedLoss(Cause.RECOVERY, unixMs));
+        }
+    }
+
+    private void remember(ResolvedLoss loss) {
+        resolved.add(loss);
+        while (resolved.size() > RESOLVED_MAX) {
+            resolved.removeFirst();
+        }
     }
 
     /// {@return whether [#lines] has changed}
     public boolean forget() {
-        boolean hadLosses = !losses.isEmpty();
+        boolean hadLosses = !losses.isEmpty() || !resolved.isEmpty();
         losses.clear();
+        resolved.clear();
         return reset() || hadLosses;
     }
 

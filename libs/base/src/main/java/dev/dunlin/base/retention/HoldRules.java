@@ -127,7 +127,7 @@ final class HoldRules {
         for (int i = 1; i < chain.size(); i++) {
             ListedBackup before = chain.get(i - 1);
             before.census()
-                    .dropTo(chain.get(i).census())
+                    .dropTo(chain.get(i).census(), made.census())
                     .ifPresent(text -> hold(before, Kind.DROP, text));
         }
         unseen(Kind.FLUSH).forEach(this::holdLastBefore);

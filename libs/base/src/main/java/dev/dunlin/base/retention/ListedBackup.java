@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.retention;
 
+import java.util.List;
 import java.util.Optional;
 
 /// What retention knows of one backup.
@@ -43,6 +44,20 @@ public record ListedBackup(
     public ListedBackup withLedger(HoldLedger recorded) {
         return new ListedBackup(
                 name, timeMs, clockAheadMs, state, clusterId, census, Optional.of(recorded));
+    }
+
+    /// See [Census#keysBySlot].
+    public ListedBackup withKeysBySlot(List<Integer> counts) {
+        return state == State.WHOLE
+                ? new ListedBackup(
+                        name,
+                        timeMs,
+                        clockAheadMs,
+                        state,
+                        clusterId,
+                        census.withKeysBySlot(counts),
+                        ledger)
+                : this;
     }
 
     /// {@return its Unix time by the nodes' clocks, which also date the incidents}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.cluster;
 
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.cluster.RestartLossRules.Role;
@@ -194,7 +195,7 @@ class RestartLossRulesTest {
 
         write(50);
         nowMs += 10 * RestartLossRules.RECORD_MS;
-        rules.backupMade();
+        rules.backupMade(nowMs);
         tick(Role.SERVING);
         restart(lastWriteMs, 50);
         assertThat(lossesOnceItServes()).isEmpty();
@@ -211,17 +212,76 @@ class RestartLossRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2000, true, 0", "20000, true, 1", "2000, false, 1", "0, false, 0"})
-    void givenFilesOlderThanABackup_whenItServes_thenOnlyTheLagOfASyncIsNoLoss(
+    @CsvSource({"300, true, 1", "20000, true, 1", "2000, false, 1", "0, false, 0", "0, true, 0"})
+    void givenAKillRightAfterABackup_whenItsFilesLackWritesOfThat_thenItIsALoss(
             long lagMs, boolean appendOnly, int losses) {
         write(10);
         nowMs += 30_000;
         write(10);
-        rules.backupMade();
-        tick(Role.SERVING);
+        rules.backupMade(nowMs);
         restart(lastWriteMs - lagMs, 10, appendOnly, true);
 
         assertThat(lossesOnceItServes()).hasSize(losses);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2000, 0", "20000, 1"})
+    void givenFilesNewerThanTheBackup_whenItServes_thenTheLagOfASyncIsNoLoss(
+            long lagMs, int losses) {
+        write(10);
+        rules.backupMade(nowMs);
+        tick(Role.SERVING);
+        nowMs += RestartLossRules.RECORD_MS;
+        write(10);
+        restart(lastWriteMs - lagMs, 10);
+
+        assertThat(lossesOnceItServes()).hasSize(losses);
+    }
+
+    @Test
+    void givenABackupAndACleanRestart_whenSlightlyOlderFilesAreLoaded_thenItIsALoss() {
+        write(10);
+        rules.backupMade(nowMs);
+        restart(lastWriteMs, 10);
+        nowMs += RestartLossRules.RECORD_MS;
+        assertThat(lossesOnceItServes()).isEmpty();
+
+        restart(lastWriteMs - 1000, 6);
+
+        assertThat(lossesOnceItServes()).hasSize(1);
+    }
+
+    @Test
+    void givenManyLosses_whenTheyAreRestoredOrAccepted_thenTheLatestTimesOutlastARestart() {
+        List<Long> times = new ArrayList<>();
+        for (int count = 1; count <= 20; count++) {
+            write(count);
+            long copyMs = nowMs;
+            restart(0, 0);
+            times.add(lossesOnceItServes().getFirst().restartMs());
+            if (count % 2 == 0) {
+                rules.accept();
+            } else {
+                rules.restored(SLOTS, copyMs, 0);
+            }
+        }
+
+        var info = new RestartLossRules(rules.lines()).fields();
+
+        assertThat(RestartLoss.of(info)).isEmpty();
+        assertThat(ResolvedLoss.of(info)).map(ResolvedLoss::unixMs).isEqualTo(times.subList(4, 20));
+    }
+
+    @Test
+    void givenARecoveryOfManyPrimaries_whenAReplicaRestarts_thenItRemembersOneLoss() {
+        for (int primary = 0; primary < 20; primary++) {
+            rules.primaryLost(5000 + primary);
+        }
+        restart(0, 0);
+        tick(Role.REPLICA);
+
+        assertThat(ResolvedLoss.of(rules.fields()))
+                .containsExactly(new ResolvedLoss(ResolvedLoss.Cause.RECOVERY, 5000));
     }
 
     @ParameterizedTest

@@ -94,6 +94,32 @@ class RetentionRulesTest {
     }
 
     @Test
+    void givenALossThatIsResolvedBeforeAnyRun_whenBackupsRotate_thenItsBackupStaysThirtyDays() {
+        var loss = new Incident(Kind.LOSS, "loss", 2 * DAY_MS + 1, "it", true);
+        nights(1, 2, 1000);
+        nights(3, 32, 1000, loss);
+        assertThat(days()).containsExactly(2, 32);
+
+        nights(33, 34, 1000, loss);
+        assertThat(days()).containsExactly(34);
+    }
+
+    @Test
+    void givenAnEmptiedShardAndAReshard_whenABackupByHandComesFirst_thenTheOneBeforeItIsHeld() {
+        run(backup(1, State.WHOLE, shards(shard("0", 400), shard("1-16383", 800))));
+        Census resharded = shards(shard("0-1", 410), shard("2-16383", 400));
+        location.add(backup(2, State.WHOLE, resharded));
+
+        RetentionPlan plan =
+                run(backup(3, State.WHOLE, resharded).withKeysBySlot(List.of(10, 400, 400)));
+
+        assertThat(days()).containsExactly(1, 3);
+        assertThat(plan.ledger().holds())
+                .map(Hold::text)
+                .containsExactly("a drop from 400 to 10 keys in the slots 0");
+    }
+
+    @Test
     void givenANodeThatIsDown_whenItReturnsWithALoss_thenOnlyTheBackupBeforeThatStays() {
         for (int day = 1; day <= 3; day++) {
             location.add(backup(day, State.WHOLE, keys(1000)));

@@ -90,7 +90,6 @@ final class RetentionSimulation {
     private void happen(int choice) {
         trueMs += 1000;
         int node = random.nextInt(SimulatedCluster.NODES);
-        boolean up = cluster.downSinceMs[node] == 0;
         if (choice < 20) {
             trace.add("event " + choice + " on " + node);
         }
@@ -107,7 +106,7 @@ final class RetentionSimulation {
             case 6, 7, 8 -> cluster.fill();
             case 9 -> forget(each -> each.kind() == Kind.FLUSH);
             case 10 -> forget(_ -> true);
-            case 11 -> forget(each -> up && each.node() == node && each.kind() == Kind.LOSS);
+            case 11 -> cluster.resolveLosses(node);
             case 12 -> cluster.downSinceMs[node] = trueMs;
             case 13, 14 -> Arrays.fill(cluster.downSinceMs, 0);
             case 15 ->
@@ -193,7 +192,20 @@ final class RetentionSimulation {
             case 3 -> backUpStaging();
             case 4 -> location.add(made(State.WHOLE, SHOP, uncounted));
             case 5 -> pruneAsEarlierRelease(made(State.WHOLE, SHOP, uncounted));
-            default -> prune(made(State.WHOLE, SHOP, census));
+            default -> {
+                promiseForEmptiedSlots();
+                prune(made(State.WHOLE, SHOP, census).withKeysBySlot(cluster.keysBySlot()));
+            }
+        }
+    }
+
+    /// A run that prunes must notice that the keys of a former shard are gone, whoever has those slots now.
+    private void promiseForEmptiedSlots() {
+        if (last != null
+                && last.census().shards().stream()
+                        .anyMatch(shard ->
+                                shard.keys() > 300 && cluster.hasNoKeysIn(shard.slots()))) {
+            promises.add(new Promise(last.name(), null));
         }
     }
 
@@ -286,10 +298,7 @@ final class RetentionSimulation {
         RetentionPlan plan =
                 RetentionRules.plan(retention, location, made, cluster.report(clockErrorMs));
         apply(made, plan);
-        boolean paused =
-                cluster.hasOutage()
-                        || !made.counts()
-                        || cluster.memory.stream().anyMatch(each -> each.kind() == Kind.LOSS);
+        boolean paused = cluster.hasOutage() || !made.counts() || cluster.hasUnresolvedLoss();
         for (Promise promise : promises) {
             if (promise.noticedMs == 0
                     && (promise.cause == null || cluster.visible().contains(promise.cause))) {

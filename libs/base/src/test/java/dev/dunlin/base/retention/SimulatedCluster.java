@@ -5,8 +5,10 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.retention.Incident.Kind;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
@@ -21,6 +23,9 @@ final class SimulatedCluster {
     record Remembered(int node, Kind kind, long trueMs) {}
 
     final List<Remembered> memory = new ArrayList<>();
+
+    /// The losses that were restored or given up.
+    final Set<Remembered> resolved = new HashSet<>();
 
     /// The time at which each node went down; 0 while it is up.
     final long[] downSinceMs = new long[NODES];
@@ -54,6 +59,26 @@ final class SimulatedCluster {
         return Arrays.stream(downSinceMs).anyMatch(time -> time != 0);
     }
 
+    boolean hasUnresolvedLoss() {
+        return memory.stream().anyMatch(each -> each.kind == Kind.LOSS && !resolved.contains(each));
+    }
+
+    void resolveLosses(int node) {
+        visible().stream()
+                .filter(each -> each.node == node && each.kind == Kind.LOSS)
+                .forEach(resolved::add);
+    }
+
+    List<Integer> keysBySlot() {
+        return Arrays.stream(keys).map(slot -> Math.toIntExact(slot[0] + slot[1])).toList();
+    }
+
+    boolean hasNoKeysIn(SlotSet slots) {
+        return IntStream.range(0, SLOTS)
+                .filter(slots::contains)
+                .allMatch(slot -> keys[slot][0] + keys[slot][1] == 0);
+    }
+
     List<Remembered> visible() {
         return memory.stream().filter(each -> downSinceMs[each.node] == 0).toList();
     }
@@ -79,7 +104,13 @@ final class SimulatedCluster {
     ClusterReport report(long errorMs) {
         List<Incident> incidents = new ArrayList<>();
         for (Remembered each : visible()) {
-            incidents.add(new Incident(each.kind, each.toString(), each.trueMs + errorMs, ""));
+            incidents.add(
+                    new Incident(
+                            each.kind,
+                            each.toString(),
+                            each.trueMs + errorMs,
+                            "",
+                            resolved.contains(each)));
         }
         Arrays.stream(downSinceMs)
                 .filter(time -> time != 0)

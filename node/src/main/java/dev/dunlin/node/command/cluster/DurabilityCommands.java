@@ -72,6 +72,9 @@ final class DurabilityCommands {
         NodeView node = lost == null ? null : before.node(lost);
         if (result instanceof CommandResult.Ok && node != null) {
             ctx.services().knownCopies().declaredLost(node, before);
+            if (!node.slots().isEmpty()) {
+                ctx.services().restartLosses().primaryLost();
+            }
         }
         ClusterCommands.reply(result, reply);
     }

@@ -114,6 +114,8 @@ class KnownCopiesTest {
                             .containsExactly(new KnownCopy.Part(SlotSet.parse("0-16000"), 2));
                 });
 
+        assertThat(line(restarted, "INFO cluster")).contains("resolved_losses:recovery=");
+
         line(restarted, "CLUSTER DELSLOTSRANGE 0 16000");
         Node rejoined = start("rejoined", lostPort);
         line(rejoined, "CLUSTER MEET 127.0.0.1 " + otherPort);
