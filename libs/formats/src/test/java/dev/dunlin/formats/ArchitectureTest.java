@@ -12,6 +12,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.dunlin.base.Invariant;
+import dev.dunlin.base.advice.Advice;
 import java.lang.foreign.MemorySegment;
 import java.time.Instant;
 
@@ -26,7 +27,7 @@ class ArchitectureTest {
                     .dependOnClassesThat(
                             resideInAnyPackage("dev.dunlin..", "io.netty.channel..", "org.slf4j..")
                                     .and(not(resideInAnyPackage(ROOT + "..")))
-                                    .and(not(belongToAnyOf(Invariant.class))))
+                                    .and(not(belongToAnyOf(Invariant.class, Advice.class))))
                     .because("tools read and write these formats without a node");
 
     @ArchTest
