@@ -78,7 +78,7 @@ final class EventsCommand implements Callable<Integer> {
     public Integer call() {
         if (common.seed != null) {
             throw CliException.usage(
-                    "events are recorded by a running control plane, and --seed uses none",
+                    "events are recorded by a running control plane, but this command goes directly to the nodes",
                     clusterctl("events --server HOST:PORT"));
         }
         var request =

@@ -20,6 +20,18 @@ class RememberedMembersTest {
     }
 
     @Test
+    void givenASeedThatWasReset_whenItIsTheTargetOfARestore_thenTheAdviceAsksForAMember(
+            @TempDir Path temp) throws Exception {
+        try (var old = TestServers.ofOneShard(temp)) {
+            run(temp, 0, "backup", "b", "--seed", old.address());
+            old.at(0, "CLUSTER", "RESET", "HARD");
+
+            assertThat(run(temp, 4, "restore", "b", "--wait", 0, "--seed", old.address()))
+                    .contains("is an empty node", "name a present member");
+        }
+    }
+
+    @Test
     void givenASeedThatIsGone_whenCommandsRun_thenOnlyTypedWritersDoNotUseTheMembers(
             @TempDir Path temp) throws Exception {
         try (var shop = TestServers.ofOneShard(temp);

@@ -104,7 +104,10 @@ public final class Changes {
             throw new Refused(
                     Refused.Code.UNREACHABLE,
                     "no node answers; last error: " + e.text(),
-                    e.adviceOr(clusterctl("up")));
+                    e.adviceOr(
+                            Advice.of(
+                                    "start the nodes, or if they were replaced, use a present member as the seed; for a local cluster, run ",
+                                    clusterctl("up"))));
         }
     }
 

@@ -44,6 +44,14 @@ class RefusalAdviceTest {
     }
 
     @Test
+    void givenThatNoNodeAnswers_whenRefused_thenItSaysThatTheSeedsMayBeOutdated() {
+        cluster.nodes.values().forEach(node -> node.up = false);
+
+        assertThat(catchThrowableOfType(Refused.class, harness.changes::snapshot).advice().text())
+                .contains("if they were replaced", "for a local cluster, run clusterctl up");
+    }
+
+    @Test
     void givenADeadPrimaryWithoutAReplica_whenAnyPlanIsRefused_thenItAdvisesARecovery()
             throws Exception {
         removeReplica();

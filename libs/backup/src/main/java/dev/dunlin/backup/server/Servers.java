@@ -318,7 +318,14 @@ public final class Servers implements Closeable {
         }
         List<Shard> shards = new ArrayList<>();
         SlotSet covered = SlotSet.EMPTY;
-        for (ClusterNode node : ask(seed, Servers::nodes)) {
+        List<ClusterNode> nodes = ask(seed, Servers::nodes);
+        if (!surviving && nodes.size() == 1 && nodes.getFirst().slots().isEmpty()) {
+            throw new BackupException(
+                    BackupException.Kind.UNSETTLED,
+                    seed + " is an empty node: it has no slots, and knows no other node",
+                    "if it was removed or replaced, name a present member instead; otherwise create the cluster first");
+        }
+        for (ClusterNode node : nodes) {
             if (!node.isPrimary() || node.slots().isEmpty()) {
                 continue;
             }
