@@ -157,7 +157,7 @@ public final class Place {
     /// {@return whether a reply that cannot wait any more may grow} If not, it is dropped. For the arguments, see [#mayReply].
     public boolean keepsReply(long takenBytes, long moreBytes, long ownBytes) {
         PressureRules rules = meter.rules(takenBytes, moreBytes);
-        return ownBytes <= rules.roomBytesMax() / 8 || rules.fits(takenBytes + moreBytes);
+        return ownBytes <= rules.roomBytesMax() / 8 || rules.fitsWithSlack(takenBytes + moreBytes);
     }
 
     /// {@return whether more requests should be read while its next command waits}

@@ -94,8 +94,8 @@ public record PressureRules(
         return hasReserve(bytes + reserveBytes() / 4);
     }
 
-    boolean fits(long bytes) {
-        return takenBytes + bytes <= roomBytes;
+    boolean fitsWithSlack(long bytes) {
+        return takenBytes + bytes <= roomBytes + slackBytes;
     }
 
     /// {@return whether a client that takes so much has the room almost to itself}
