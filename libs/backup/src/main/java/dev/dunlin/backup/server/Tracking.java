@@ -73,6 +73,12 @@ public final class Tracking implements Closeable {
         if (error.mayPass()) {
             throw error;
         }
+        if (refusal.text().startsWith("OOM ")) {
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    "the source is too full to announce changed keys: " + error.getMessage(),
+                    "raise the source's maxmemory, or " + TrackingRules.WITHOUT_TRACKING);
+        }
         boolean denied = error.kind() == BackupException.Kind.DENIED;
         throw new BackupException(
                 denied ? error.kind() : BackupException.Kind.PRECONDITION,
