@@ -345,7 +345,7 @@ public final class HealthChecks {
             if (replicas.stream().noneMatch(this::isUp)) {
                 add(
                         Check.SHARD_WITHOUT_REPLICA,
-                        wantsNoReplicas() ? Severity.INFO : Severity.WARN,
+                        replicas.isEmpty() && wantsNoReplicas() ? Severity.INFO : Severity.WARN,
                         "shard of " + primary.name(),
                         "no replica can take over if its primary fails",
                         replicas.stream()
@@ -362,15 +362,17 @@ public final class HealthChecks {
     }
 
     /// Some clusters have no replicas at all, on purpose. Others have lost them, which a recovery suggests, unless the operator
-    /// has said otherwise.
+    /// has said otherwise. That declaration also holds while only some shards have a replica.
     private boolean wantsNoReplicas() {
+        return down().isEmpty() && (snapshot.declaresNoReplicas() || seemsBuiltWithoutReplicas());
+    }
+
+    private boolean seemsBuiltWithoutReplicas() {
         return topology.nodes().stream().allMatch(ClusterNode::isPrimary)
-                && down().isEmpty()
-                && (snapshot.declaresNoReplicas()
-                        || topology.nodes().stream()
-                                .flatMap(node -> snapshot.answerOf(node).stream())
-                                .noneMatch(answer ->
-                                        answer.clusterInfo().containsKey("cluster_lost_nodes")));
+                && topology.nodes().stream()
+                        .flatMap(node -> snapshot.answerOf(node).stream())
+                        .noneMatch(
+                                answer -> answer.clusterInfo().containsKey("cluster_lost_nodes"));
     }
 
     private boolean isUp(ClusterNode node) {

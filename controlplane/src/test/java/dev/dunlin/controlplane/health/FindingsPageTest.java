@@ -381,7 +381,7 @@ class FindingsPageTest {
                             "Stop it, unless you attached it on purpose; see [A replica is not a member](../operate/troubleshooting.md#a-replica-is-not-a-member).");
             case SHARD_WITHOUT_REPLICA ->
                     row(
-                            "WARN; INFO in a cluster without replicas",
+                            "WARN; INFO in a cluster that is meant to have no replicas",
                             "No replica can take over if this primary fails.",
                             "Start the replica, or run `add-node --replica`; see [A node is lost](../runbooks/node-lost.md). For a [cache](../operate/cache.md) that needs none, run `scale --replicas 0`.");
             case PRIMARY_WITHOUT_SLOTS ->

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.base.config.StoredConfiguration;
+import dev.dunlin.controlplane.health.Finding;
+import dev.dunlin.controlplane.health.HealthChecks;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Scale;
 import java.nio.file.Path;
@@ -41,6 +43,10 @@ class ReplicaDeclarationTest {
 
             for (int port = 7004; port <= 7006; port++) {
                 assertThat(isDeclared(harness)).isTrue();
+                assertThat(HealthChecks.run(harness.changes.snapshot(), false))
+                        .filteredOn(found -> found.check() == Finding.Check.SHARD_WITHOUT_REPLICA)
+                        .extracting(Finding::severity)
+                        .containsOnly(Finding.Severity.INFO);
                 harness.complete(harness.changes.addNode(at(port), true, "", false));
             }
 
