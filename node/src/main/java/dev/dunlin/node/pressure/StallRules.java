@@ -157,14 +157,22 @@ final class StallRules {
         if (!wantsInput(first) || largest.inputBytes == 0) {
             candidates.add(first);
         }
-        waiting.stream()
-                .filter(place -> place.inputBytes > 0)
-                .filter(place ->
-                        othersMayGrow
-                                || !wantsInput(place)
-                                || place.inputBytes == largest.inputBytes)
-                .sorted(MOST_INPUT_FIRST)
+        List<Place> holders =
+                waiting.stream()
+                        .filter(place -> place.inputBytes > 0)
+                        .sorted(MOST_INPUT_FIRST)
+                        .toList();
+        holders.stream()
+                .filter(place -> !wantsInput(place) || place.inputBytes == largest.inputBytes)
                 .forEach(candidates::add);
+        if (othersMayGrow) {
+            // A pipeline frees its replies too, whereas a transaction ends by needing more.
+            waiting.stream()
+                    .filter(Place::hasBacklog)
+                    .sorted(MOST_INPUT_FIRST)
+                    .forEach(candidates::add);
+            candidates.addAll(holders);
+        }
         return candidates;
     }
 
