@@ -274,6 +274,7 @@ class ArchitectureTest {
                     "RedisImport",
                     "CheckRdb",
                     "AcceptedChains",
+                    "BackupCommands",
                     "FeedCommands",
                     "LoggedWrites");
 
