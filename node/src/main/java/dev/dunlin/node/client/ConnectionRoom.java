@@ -217,6 +217,21 @@ final class ConnectionRoom implements ClientRoom, Holder {
         return answer == Answer.GO;
     }
 
+    @Override
+    public void requireForCopies(long takenBytes, long copyBytes) {
+        // Without borrowing, data and the log take nothing from the clients' room.
+        if (copyBytes <= SHORT_BYTES_MAX
+                || workBytesMax() == Long.MAX_VALUE
+                || !ClientMemory.counts(client())) {
+            return;
+        }
+        switch (place.mayCopy(takenBytes, copyBytes)) {
+            case GO -> {}
+            case WAIT -> throw new ReplyWriter.NoRoom();
+            case REFUSE -> throw new CommandException(RespError.NO_ROOM_FOR_TRANSACTION);
+        }
+    }
+
     /// {@return whether the buffer of the client's requests may have this size} A client whose request can never fit is disconnected.
     boolean mayKeepRequests(long bytes) {
         long moreBytes = RequestRoom.growthBytes(connection.keptBytes(), bytes);

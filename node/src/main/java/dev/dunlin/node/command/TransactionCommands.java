@@ -25,14 +25,66 @@ import java.util.List;
 public final class TransactionCommands {
     /// {@return the family's rows, fresh for each node because a row counts its calls}
     // spotless:off
-    public static List<Command> table() { return List.of(
-        //       name      arity  handler                       category       flags
-        command("multi",    1,    TransactionCommands::multi,   "transaction", NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY, NOT_QUEUED),
-        command("exec",     1,    TransactionCommands::exec,    "transaction", NOSCRIPT, LOADING, STALE, SKIP_SLOWLOG, NOT_QUEUED).concerningKeys(),
-        command("discard",  1,    TransactionCommands::discard, "transaction", NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY, NOT_QUEUED),
-        command("watch",   -2,    KeySpec.all("RO"),
-                                  TransactionCommands::watch,   "transaction", NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY, NOT_QUEUED),
-        command("unwatch",  1,    TransactionCommands::unwatch, "transaction", NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY)); }
+    public static List<Command> table() {
+        return List.of(
+                //       name      arity  handler                       category       flags
+                command(
+                        "multi",
+                        1,
+                        TransactionCommands::multi,
+                        "transaction",
+                        NOSCRIPT,
+                        LOADING,
+                        STALE,
+                        FAST,
+                        ALLOW_BUSY,
+                        NOT_QUEUED),
+                command(
+                                "exec",
+                                1,
+                                TransactionCommands::exec,
+                                "transaction",
+                                NOSCRIPT,
+                                LOADING,
+                                STALE,
+                                SKIP_SLOWLOG,
+                                NOT_QUEUED)
+                        .concerningKeys(),
+                command(
+                        "discard",
+                        1,
+                        TransactionCommands::discard,
+                        "transaction",
+                        NOSCRIPT,
+                        LOADING,
+                        STALE,
+                        FAST,
+                        ALLOW_BUSY,
+                        NOT_QUEUED),
+                command(
+                        "watch",
+                        -2,
+                        KeySpec.all("RO"),
+                        TransactionCommands::watch,
+                        "transaction",
+                        NOSCRIPT,
+                        LOADING,
+                        STALE,
+                        FAST,
+                        ALLOW_BUSY,
+                        NOT_QUEUED),
+                command(
+                        "unwatch",
+                        1,
+                        TransactionCommands::unwatch,
+                        "transaction",
+                        NOSCRIPT,
+                        LOADING,
+                        STALE,
+                        FAST,
+                        ALLOW_BUSY));
+    }
+
     // spotless:on
 
     private TransactionCommands() {}
@@ -85,7 +137,10 @@ public final class TransactionCommands {
     private static void requireRoomForCopies(CommandContext ctx, Client client, ReplyWriter reply) {
         int moreCopies = Transaction.copies(ctx.effects().listening()) - 1;
         try {
-            reply.requireWorkRoom(moreCopies * client.transaction().memoryBytes());
+            client.link()
+                    .room()
+                    .requireForCopies(
+                            reply.takenBytes(), moreCopies * client.transaction().memoryBytes());
         } catch (CommandException _) {
             discard(ctx, client);
             throw new CommandException(RespError.execAborted(RespError.NO_ROOM_FOR_TRANSACTION));

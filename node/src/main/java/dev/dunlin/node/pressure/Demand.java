@@ -12,8 +12,10 @@ record Demand(Kind kind, long bytes, long expectedBytes, long inputBytes) {
         SHORT,
         /// To run a script or a transaction, whose reply has an unknown size and cannot wait.
         RESERVE,
-        /// Memory for a long reply, or for the copies that a command makes.
+        /// Memory for a long reply.
         REPLY,
+        /// Memory for the copies that EXEC makes in the data and the log.
+        COPIES,
         /// Memory for a long request, a pipeline or the commands of a transaction.
         INPUT
     }

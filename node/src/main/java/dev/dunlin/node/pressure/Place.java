@@ -142,6 +142,12 @@ public final class Place {
         return answer;
     }
 
+    /// Asks before a transaction runs whose commands are copied.
+    public Answer mayCopy(long takenBytes, long copyBytes) {
+        return ask(
+                Demand.of(Kind.COPIES, takenBytes + copyBytes), meter.rules(takenBytes, copyBytes));
+    }
+
     /// {@return what to wait for at least} Buffers are rounded up, so a reply can lack room although its length would fit. Each try
     /// must therefore get more room than the one before, up to all that there is.
     private long afterFailedTry(PressureRules rules) {

@@ -84,6 +84,13 @@ public record PressureRules(
         return limitBytes() + slackBytes;
     }
 
+    /// {@return what the copies of a transaction may take when nothing else can go on} They replace its queued commands at once, so
+    /// they need no margin for further growth.
+    long momentaryBytes() {
+        long bytes = hardLimitBytes() - takenBytes;
+        return slackBytes > 0 ? bytes + Math.max(0, bytes) + excessBytes : bytes;
+    }
+
     /// The room shrinks when data, the log or socket buffers grow. Short commands go on then, until memory really runs out.
     boolean admitsShort(long bytes) {
         return takenBytes + bytes <= Math.max(roomBytes + excessBytes / 2, roomBytes + slackBytes);

@@ -45,6 +45,9 @@ final class StallRules {
     }
 
     private long missingBytes(Place place, Demand demand, PressureRules rules) {
+        if (demand.kind() == Kind.COPIES && place.inputBytes > 0) {
+            return demand.bytes() - rules.momentaryBytes();
+        }
         long keptBytes =
                 place.inputBytes > 0
                         ? -rules.slackBytes()

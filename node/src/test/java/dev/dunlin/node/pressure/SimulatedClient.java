@@ -262,7 +262,8 @@ final class SimulatedClient implements Holder {
         if (node.bug != Bug.SCRIPTS_DO_NOT_ASK && !place.mayRunUnknown(batchBytes, step.shape())) {
             return false;
         }
-        if (2 * queuedBytes > SHORT_BYTES_MAX && !mayReply(batchBytes, 0, 2 * queuedBytes)) {
+        if (2 * queuedBytes > SHORT_BYTES_MAX
+                && !goes(place.mayCopy(batchBytes, 2 * queuedBytes), 2 * queuedBytes)) {
             return false;
         }
         if (step.replyBytes() > SHORT_BYTES_MAX) {

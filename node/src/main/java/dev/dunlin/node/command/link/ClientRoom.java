@@ -17,6 +17,13 @@ public interface ClientRoom extends ReplyWriter.Room {
         return true;
     }
 
+    /// Returns if its transaction may run, which makes copies of so many bytes.
+    ///
+    /// @param takenBytes the replies to its earlier commands that are not queued yet
+    /// @throws ReplyWriter.NoRoom if it has to wait
+    /// @throws dev.dunlin.node.command.args.CommandException if waiting would not help
+    default void requireForCopies(long takenBytes, long copyBytes) {}
+
     /// {@return whether it is in the queue for memory}
     default boolean isWaiting() {
         return false;
