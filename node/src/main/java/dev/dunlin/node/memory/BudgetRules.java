@@ -39,7 +39,7 @@ public record BudgetRules(long limitBytes, long heapBytesMax) {
     private static final long SMALL_LIMIT_BYTES = 1024 * MIB;
     private static final long TLS_CONNECTION_BYTES = 17 << 10;
 
-    /// The size at which Linux starts a receive buffer.
+    /// The size at which Linux starts a receive buffer. With less, it drops packets that its first window has allowed, and uploads stall.
     private static final long SOCKET_BYTES_MIN = 128 << 10;
 
     private static final long SOCKET_BYTES_UNLIMITED = 2 * MIB;
@@ -82,7 +82,9 @@ public record BudgetRules(long limitBytes, long heapBytesMax) {
     ///
     /// @param connections how many are open, with the new one
     OptionalInt socketBytesMax(int connections) {
-        long bytes = Math.max(SOCKET_BYTES_MIN, reserveBytes() / connections);
+        // On a small node, the minimum of many connections takes most of what there is.
+        long sharedBytes = limitBytes < SMALL_LIMIT_BYTES ? reserveBytes() / 4 : reserveBytes();
+        long bytes = Math.max(SOCKET_BYTES_MIN, sharedBytes / connections);
         return bytes >= SOCKET_BYTES_UNLIMITED ? OptionalInt.empty() : OptionalInt.of((int) bytes);
     }
 
