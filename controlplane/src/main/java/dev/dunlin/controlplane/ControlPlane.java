@@ -2,7 +2,6 @@
 package dev.dunlin.controlplane;
 
 import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.discovery.Leads;
 import dev.dunlin.base.http.HttpPages;

@@ -3,10 +3,8 @@ package dev.dunlin.cli.base;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.advice.AdviceCodec;
-
 import dev.dunlin.base.advice.Advice;
-
+import dev.dunlin.base.advice.AdviceCodec;
 import dev.dunlin.base.discovery.Leads;
 import dev.dunlin.base.file.PrivateDirectory;
 import dev.dunlin.base.secrets.NodeLogin;

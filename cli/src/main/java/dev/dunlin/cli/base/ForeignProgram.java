@@ -4,7 +4,6 @@ package dev.dunlin.cli.base;
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.base.advice.Advice;
-
 import io.grpc.Status;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;

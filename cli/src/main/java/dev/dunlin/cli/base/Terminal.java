@@ -2,7 +2,6 @@
 package dev.dunlin.cli.base;
 
 import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.cli.remedy.Remedies;
 import java.io.BufferedReader;
 import java.io.Console;

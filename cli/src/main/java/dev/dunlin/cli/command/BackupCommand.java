@@ -3,8 +3,6 @@ package dev.dunlin.cli.command;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.Backup;
 import dev.dunlin.backup.BackupReport;
 import dev.dunlin.backup.Catalog;
@@ -17,6 +15,7 @@ import dev.dunlin.backup.archive.ArchiveSurvey;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.store.Store;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.retention.ListedBackup;
 import dev.dunlin.base.retention.Retention;
 import dev.dunlin.base.retention.RetentionPlan;

@@ -4,7 +4,6 @@ package dev.dunlin.cli.command;
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.base.ExitCode;

@@ -3,10 +3,9 @@ package dev.dunlin.cli.command;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.backup.server.Servers;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ClusterLabel;

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
 import static dev.dunlin.base.advice.Advice.commandName;
 
-import static dev.dunlin.base.advice.Advice.clusterctl;
-
 import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ClusterLabel;
 import dev.dunlin.cli.base.ExitCode;

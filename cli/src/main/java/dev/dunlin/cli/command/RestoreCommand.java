@@ -3,8 +3,6 @@ package dev.dunlin.cli.command;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.Catalog;
 import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.backup.StoredBackup;
@@ -16,6 +14,7 @@ import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.LoadCounts;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.store.Store;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.command.options.NodeOptions;

@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
-import static dev.dunlin.base.advice.Advice.commandName;
-
 import static dev.dunlin.base.advice.Advice.clusterctl;
-
-import dev.dunlin.base.advice.Advice;
+import static dev.dunlin.base.advice.Advice.commandName;
 
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.Servers;
@@ -17,6 +14,7 @@ import dev.dunlin.backup.standby.Rejoin;
 import dev.dunlin.backup.standby.StandbyFollower;
 import dev.dunlin.backup.standby.Switchover;
 import dev.dunlin.backup.store.Store;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ClusterLabel;
 import dev.dunlin.cli.base.ExitCode;

@@ -3,12 +3,11 @@ package dev.dunlin.cli.command;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.advice.Advice;
-
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.build.Build;
 import dev.dunlin.base.file.AtomicFile;
 import dev.dunlin.cli.base.CliException;

@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
 import static dev.dunlin.base.advice.Advice.commandName;
 
-import dev.dunlin.base.advice.AdvisedCommand;
-
-import static dev.dunlin.base.advice.Advice.clusterctl;
-
 import dev.dunlin.base.advice.Advice;
-
+import dev.dunlin.base.advice.AdvisedCommand;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.base.CliException;

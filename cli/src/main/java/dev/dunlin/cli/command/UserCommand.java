@@ -2,12 +2,10 @@
 package dev.dunlin.cli.command;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
-
-import dev.dunlin.base.advice.Advice;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.base.Digests;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.secrets.Passwords;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Connection;

@@ -2,7 +2,6 @@
 package dev.dunlin.cli.command;
 
 import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.base.build.Build;
 import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.session.Session;

@@ -4,7 +4,6 @@ package dev.dunlin.cli.context;
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.base.file.AtomicFile;
 import dev.dunlin.base.file.PrivateDirectory;
 import dev.dunlin.base.file.SmallFile;

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.data;
 
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.base.Terminal;

@@ -1,15 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.data;
 
-import java.util.Optional;
-
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.advice.AdvisedCommand;
-
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.archive.WriteSearch;
+import dev.dunlin.base.advice.Advice;
+import dev.dunlin.base.advice.AdvisedCommand;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.Table;
 import dev.dunlin.cli.output.Words;
@@ -18,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 

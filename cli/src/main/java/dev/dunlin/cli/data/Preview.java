@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.data;
 
-import dev.dunlin.base.advice.Advice;
-
 import static java.util.Objects.requireNonNull;
 
 import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.backup.load.Approval;
 import dev.dunlin.backup.load.KeyChanges;
 import dev.dunlin.backup.server.Servers;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ClusterLabel;
 import dev.dunlin.cli.base.ExitCode;

@@ -3,8 +3,6 @@ package dev.dunlin.cli.data;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.Backup;
 import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.backup.StoredBackup;
@@ -13,6 +11,7 @@ import dev.dunlin.backup.archive.ArchiveSurvey;
 import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.LoadCounts;
 import dev.dunlin.backup.load.Verdict;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.Table;
 import dev.dunlin.cli.output.Words;

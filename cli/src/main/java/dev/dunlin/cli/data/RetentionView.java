@@ -2,7 +2,6 @@
 package dev.dunlin.cli.data;
 
 import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.base.retention.Hold;
 import dev.dunlin.base.retention.HoldLedger;
 import dev.dunlin.base.retention.RetentionPlan;

@@ -3,14 +3,11 @@ package dev.dunlin.cli.data;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import java.util.stream.Stream;
-
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.standby.PairStatus;
 import dev.dunlin.backup.standby.RebuildAdvice;
 import dev.dunlin.backup.standby.Rejoin;
 import dev.dunlin.backup.standby.Switchover;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.Table;
 import dev.dunlin.cli.output.Words;
@@ -18,6 +15,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What `clusterctl standby` prints.

@@ -3,12 +3,11 @@ package dev.dunlin.cli.local;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.advice.Advice;
-
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.dunlin.backup.ClusterTag;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.file.AtomicFile;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ExitCode;

@@ -2,7 +2,6 @@
 package dev.dunlin.cli.local;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.base.file.AtomicFile;

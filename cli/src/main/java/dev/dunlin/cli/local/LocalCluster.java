@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.local;
 
-import dev.dunlin.base.advice.AdvisedCommand;
-
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.base.advice.Advice;
-
+import dev.dunlin.base.advice.AdvisedCommand;
 import dev.dunlin.base.cluster.LocalNode;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.base.CliException;

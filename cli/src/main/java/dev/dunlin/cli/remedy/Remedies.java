@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.remedy;
 
-import dev.dunlin.base.advice.AdvisedCommand;
-
 import dev.dunlin.base.advice.Advice;
-
+import dev.dunlin.base.advice.AdvisedCommand;
 import dev.dunlin.base.advice.ShellWords;
 import java.util.ArrayList;
 import java.util.Collections;

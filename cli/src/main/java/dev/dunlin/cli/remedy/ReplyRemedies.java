@@ -3,14 +3,11 @@ package dev.dunlin.cli.remedy;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.advice.AdviceCodec;
-
-import dev.dunlin.base.advice.AdvisedCommand;
-
-import dev.dunlin.base.advice.Advice;
-
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import dev.dunlin.base.advice.Advice;
+import dev.dunlin.base.advice.AdviceCodec;
+import dev.dunlin.base.advice.AdvisedCommand;
 import dev.dunlin.base.advice.ShellWords;
 import dev.dunlin.controlplane.v1.ClusterStatus;
 import dev.dunlin.controlplane.v1.Event;

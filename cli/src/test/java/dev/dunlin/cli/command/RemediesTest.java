@@ -1,18 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
-import java.util.stream.Stream;
-
-import dev.dunlin.base.advice.AdviceCodec;
-
-import dev.dunlin.base.advice.AdvisedCommand;
-
-import dev.dunlin.base.advice.Advice;
-
 import static dev.dunlin.base.advice.Advice.clusterctl;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.advice.Advice;
+import dev.dunlin.base.advice.AdviceCodec;
+import dev.dunlin.base.advice.AdvisedCommand;
 import dev.dunlin.base.advice.ShellWords;
 import dev.dunlin.cli.Cli;
 import dev.dunlin.cli.base.Environment;
@@ -30,6 +24,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.data;
 
-import dev.dunlin.base.advice.Advice;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.cli.Cli;
 import dev.dunlin.cli.base.Environment;
 import dev.dunlin.cli.command.Commands;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.data;
 
-import dev.dunlin.base.cluster.Info;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.backup.run.Resources;
+import dev.dunlin.base.cluster.Info;
 import dev.dunlin.cli.Cli;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Ports;

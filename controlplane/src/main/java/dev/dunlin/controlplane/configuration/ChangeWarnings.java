@@ -4,7 +4,6 @@ package dev.dunlin.controlplane.configuration;
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.base.config.StoredConfiguration;

@@ -2,7 +2,6 @@
 package dev.dunlin.controlplane.grpc;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
-
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.protobuf.ByteString;

@@ -2,7 +2,6 @@
 package dev.dunlin.controlplane.grpc;
 
 import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.load.LatencyReader;

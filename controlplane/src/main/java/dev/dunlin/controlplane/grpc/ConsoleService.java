@@ -2,7 +2,6 @@
 package dev.dunlin.controlplane.grpc;
 
 import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.controlplane.access.Caller;
 import dev.dunlin.controlplane.access.Role;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;

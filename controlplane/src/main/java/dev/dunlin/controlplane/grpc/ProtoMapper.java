@@ -2,9 +2,7 @@
 package dev.dunlin.controlplane.grpc;
 
 import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.base.advice.AdviceCodec;
-
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.HostPort;

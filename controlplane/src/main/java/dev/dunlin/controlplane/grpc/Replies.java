@@ -1,14 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
-import java.util.List;
-
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.advice.AdviceCodec;
-
 import dev.dunlin.base.advice.Advice;
-
+import dev.dunlin.base.advice.AdviceCodec;
 import dev.dunlin.controlplane.v1.ErrorDetail;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import io.grpc.Metadata;
@@ -17,6 +13,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -2,7 +2,6 @@
 package dev.dunlin.controlplane.health;
 
 import dev.dunlin.base.advice.Advice;
-
 import java.util.Comparator;
 
 /// A problem that a health check has found.

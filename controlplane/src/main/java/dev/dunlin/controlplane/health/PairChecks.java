@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
 import static dev.dunlin.base.advice.Advice.commandName;
 
-import static dev.dunlin.base.advice.Advice.clusterctl;
-
 import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.base.feed.FeedStatus;
 import dev.dunlin.base.feed.PartnerAnswer;
 import dev.dunlin.controlplane.health.Finding.Check;

@@ -4,7 +4,6 @@ package dev.dunlin.controlplane.health;
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.controlplane.inventory.Copy;

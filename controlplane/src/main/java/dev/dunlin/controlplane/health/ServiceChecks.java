@@ -2,7 +2,6 @@
 package dev.dunlin.controlplane.health;
 
 import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.base.service.Problem;
 import dev.dunlin.base.service.ReceivedReport;
 import dev.dunlin.base.service.ServiceReport;

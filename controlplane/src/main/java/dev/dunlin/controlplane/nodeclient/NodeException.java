@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.nodeclient;
 
-import dev.dunlin.base.advice.Advice;
-
 import static dev.dunlin.base.advice.Advice.commandName;
 
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.HostPort;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;

@@ -2,7 +2,6 @@
 package dev.dunlin.controlplane.production;
 
 import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.health.Finding.Severity;
 import dev.dunlin.controlplane.health.Remedy;

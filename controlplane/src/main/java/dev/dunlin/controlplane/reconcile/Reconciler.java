@@ -2,7 +2,6 @@
 package dev.dunlin.controlplane.reconcile;
 
 import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.config.ConfigItem;

@@ -4,7 +4,6 @@ package dev.dunlin.controlplane.workflow;
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.controlplane.workflow.journal.ConfigurationFiles;

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
-import dev.dunlin.base.advice.Advice;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.events.EventLog;
 import dev.dunlin.controlplane.events.EventRecorder;

@@ -1,18 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
-import dev.dunlin.base.cluster.DataLineage;
-import dev.dunlin.base.cluster.LogPosition;
-import dev.dunlin.base.cluster.SetAsideCopy;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.base.cluster.ClusterNodesParser;
+import dev.dunlin.base.cluster.DataLineage;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.KnownCopy;
+import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.RestartLoss;
+import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.inventory.Inventory;
@@ -22,6 +20,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A primary has restarted without its data in the second 100.
 class RestartLossAdviceTest {

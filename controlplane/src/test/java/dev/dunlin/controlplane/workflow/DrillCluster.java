@@ -1,21 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
-import dev.dunlin.base.cluster.HistoryStamp;
-import dev.dunlin.base.cluster.RestartLoss;
-import dev.dunlin.base.cluster.RestartLossRules;
-import dev.dunlin.base.cluster.RestartLossRules.Role;
-import java.util.Random;
-import java.util.function.Consumer;
 import static dev.dunlin.controlplane.workflow.DrillWrites.in;
 import static dev.dunlin.controlplane.workflow.DrillWrites.slotOf;
 
 import dev.dunlin.base.cluster.CopyAge;
 import dev.dunlin.base.cluster.DataLineage;
+import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.KnownCopy;
 import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.RestartLoss;
+import dev.dunlin.base.cluster.RestartLossRules;
+import dev.dunlin.base.cluster.RestartLossRules.Role;
 import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotHold;
@@ -30,9 +28,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
-import dev.dunlin.base.advice.Advice;
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.advice.AdvisedCommand;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Refused;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup;
 
-import dev.dunlin.base.cluster.Slot;
-import java.util.concurrent.atomic.AtomicIntegerArray;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -20,6 +18,7 @@ import dev.dunlin.backup.store.Store;
 import dev.dunlin.base.Digests;
 import dev.dunlin.base.cluster.KnownCopy;
 import dev.dunlin.base.cluster.LogPosition;
+import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.base.retention.Census;
@@ -34,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 

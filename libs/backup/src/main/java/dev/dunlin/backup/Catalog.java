@@ -3,12 +3,11 @@ package dev.dunlin.backup;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.load.SlotLoad;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.store.Store;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.BackupName;
 import dev.dunlin.base.cluster.SlotSet;
 import java.io.IOException;

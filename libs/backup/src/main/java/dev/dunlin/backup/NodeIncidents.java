@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup;
 
-import dev.dunlin.base.cluster.ResolvedLoss;
 import static dev.dunlin.base.advice.Advice.clusterctl;
-
-import dev.dunlin.base.advice.Advice;
 
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Servers;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.ClusterNodesParser;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.ResolvedLoss;
 import dev.dunlin.base.cluster.RestartLoss;
 import dev.dunlin.base.retention.ClusterReport;
 import dev.dunlin.base.retention.Incident;

@@ -3,12 +3,11 @@ package dev.dunlin.backup;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.store.Store;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.retention.ClusterReport;
 import dev.dunlin.base.retention.HoldLedger;
 import dev.dunlin.base.retention.ListedBackup;

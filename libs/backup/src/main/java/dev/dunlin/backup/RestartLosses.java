@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup;
 
-import static dev.dunlin.base.advice.Advice.commandName;
-
 import static dev.dunlin.base.advice.Advice.clusterctl;
-
-import dev.dunlin.base.advice.Advice;
+import static dev.dunlin.base.advice.Advice.commandName;
 
 import dev.dunlin.backup.load.ChosenSlots;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.RestartLoss;
 import dev.dunlin.base.feed.FeedStatus;

@@ -2,9 +2,6 @@
 package dev.dunlin.backup;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
-
-import dev.dunlin.base.advice.Advice;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.backup.load.Input;
@@ -15,6 +12,7 @@ import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.base.Digests;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.SlotOrigin;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.retention.Census;

@@ -13,7 +13,6 @@ import dev.dunlin.node.durability.ReplyBarrier.Decision;
 import dev.dunlin.node.loop.BufferMemory;
 import dev.dunlin.node.loop.DirectReceive;
 import dev.dunlin.node.pressure.DisconnectRules;
-import dev.dunlin.node.pressure.Holder;
 import dev.dunlin.node.pressure.RequestRoom;
 import dev.dunlin.node.replication.PrimaryFeed;
 import dev.dunlin.node.replication.ReplicaSession;

@@ -17,7 +17,6 @@ import dev.dunlin.node.pressure.DisconnectRules;
 import dev.dunlin.node.pressure.Meter;
 import dev.dunlin.node.pressure.Place;
 import dev.dunlin.node.pressure.PressureRules;
-import dev.dunlin.node.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Collection;

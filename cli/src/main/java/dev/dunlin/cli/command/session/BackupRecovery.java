@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.session;
 
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.Catalog;
 import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.archive.PointInTime;
@@ -12,6 +10,7 @@ import dev.dunlin.backup.load.SlotLoad;
 import dev.dunlin.backup.load.Staging;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.store.Store;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.base.ClusterLabel;
 import dev.dunlin.cli.command.options.ChangeOptions;

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.session;
 
-import dev.dunlin.base.advice.AdvisedCommand;
-
 import dev.dunlin.base.advice.Advice;
-
+import dev.dunlin.base.advice.AdvisedCommand;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.options.CommonOptions;

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.transfer;
 
-import static dev.dunlin.base.advice.Advice.commandName;
-
 import static dev.dunlin.base.advice.Advice.clusterctl;
+import static dev.dunlin.base.advice.Advice.commandName;
 
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.discovery.Leads;

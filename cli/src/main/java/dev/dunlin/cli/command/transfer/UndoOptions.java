@@ -3,12 +3,11 @@ package dev.dunlin.cli.command.transfer;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.archive.PointInTime;
 import dev.dunlin.backup.archive.RestoreTime;
 import dev.dunlin.backup.archive.WriteFilter;
 import dev.dunlin.backup.load.KeyPattern;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.cli.base.CliException;
 import java.io.IOException;
 import java.time.Instant;

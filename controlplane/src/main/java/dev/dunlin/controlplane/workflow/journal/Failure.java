@@ -1,15 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.journal;
 
-import java.util.Objects;
-
-import java.util.List;
-
-import dev.dunlin.base.advice.AdviceCodec;
-
-import dev.dunlin.base.advice.AdvisedCommand;
-
 import dev.dunlin.base.advice.Advice;
+import dev.dunlin.base.advice.AdviceCodec;
+import dev.dunlin.base.advice.AdvisedCommand;
+import java.util.List;
+import java.util.Objects;
 
 /// Why a workflow failed.
 ///

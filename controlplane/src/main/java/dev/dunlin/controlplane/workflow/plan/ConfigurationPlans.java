@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
-import static dev.dunlin.base.advice.Advice.commandName;
-
 import static dev.dunlin.base.advice.Advice.clusterctl;
+import static dev.dunlin.base.advice.Advice.commandName;
 
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;

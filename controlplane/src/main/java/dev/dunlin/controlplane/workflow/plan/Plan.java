@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
-import dev.dunlin.base.advice.AdviceCodec;
-
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.base.Digests;
+import dev.dunlin.base.advice.Advice;
+import dev.dunlin.base.advice.AdviceCodec;
 import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.NodeId;

@@ -4,7 +4,6 @@ package dev.dunlin.controlplane.workflow.plan;
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.controlplane.nodeclient.NodeException;
 
 /// A change was refused before it started. Nothing has happened to the cluster.

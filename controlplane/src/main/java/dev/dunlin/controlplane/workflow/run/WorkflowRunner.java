@@ -4,7 +4,6 @@ package dev.dunlin.controlplane.workflow.run;
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.workflow.context.Pacer;
 import dev.dunlin.controlplane.workflow.context.ProgressMeter;

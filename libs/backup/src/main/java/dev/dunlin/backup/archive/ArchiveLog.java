@@ -3,13 +3,12 @@ package dev.dunlin.backup.archive;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.store.Store;
+import dev.dunlin.base.advice.Advice;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

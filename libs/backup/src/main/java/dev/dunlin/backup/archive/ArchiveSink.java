@@ -3,14 +3,13 @@ package dev.dunlin.backup.archive;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.feed.Change;
 import dev.dunlin.backup.feed.Cursor;
 import dev.dunlin.backup.feed.FeedRules;
 import dev.dunlin.backup.feed.Sink;
 import dev.dunlin.backup.run.Notices;
 import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.SlotSet;
 import java.io.IOException;
 import java.io.InterruptedIOException;

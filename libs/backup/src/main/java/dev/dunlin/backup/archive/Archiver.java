@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.archive;
 
-import static dev.dunlin.base.advice.Advice.commandName;
-
 import static dev.dunlin.base.advice.Advice.clusterctl;
-
-import dev.dunlin.base.advice.Advice;
+import static dev.dunlin.base.advice.Advice.commandName;
 
 import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.ClusterWatch;
@@ -22,6 +19,7 @@ import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.backup.store.StoreProbe;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.feed.Pairing;
 import java.io.IOException;
 import java.nio.file.Path;

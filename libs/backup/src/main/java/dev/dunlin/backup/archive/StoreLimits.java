@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.archive;
 
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Notices;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.backup.store.StoreProbe;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.service.Problem;
 import java.io.IOException;
 

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.compare;
 
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.SlotSet;
 import java.io.IOException;
 import java.time.Duration;

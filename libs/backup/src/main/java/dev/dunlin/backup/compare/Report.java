@@ -2,7 +2,6 @@
 package dev.dunlin.backup.compare;
 
 import dev.dunlin.base.advice.Advice;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

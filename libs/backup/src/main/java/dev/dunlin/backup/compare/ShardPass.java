@@ -3,12 +3,11 @@ package dev.dunlin.backup.compare;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.load.KeyPattern;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.source.PartSize;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
 import java.io.IOException;

@@ -2,15 +2,13 @@
 package dev.dunlin.backup.configuration;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
-
-import dev.dunlin.base.advice.Advice;
-
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.base.config.StoredConfiguration;
 import java.io.IOException;

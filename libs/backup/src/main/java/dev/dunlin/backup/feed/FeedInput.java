@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.feed;
 
-import dev.dunlin.base.advice.Advice;
-
 import static java.util.Objects.requireNonNull;
 
 import dev.dunlin.backup.log.LogRecord;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Notices;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedState;

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.feed;
 
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.load.ValueRebuild;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedState;
 import java.io.IOException;

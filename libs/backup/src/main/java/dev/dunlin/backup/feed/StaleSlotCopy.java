@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.feed;
 
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.load.ValueRebuild;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Notices;
@@ -15,6 +13,7 @@ import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.backup.server.ShardSnapshots;
 import dev.dunlin.backup.server.Snapshot;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.Slot;

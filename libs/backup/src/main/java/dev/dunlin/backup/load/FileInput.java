@@ -3,13 +3,12 @@ package dev.dunlin.backup.load;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.BlockInput;
 import dev.dunlin.backup.run.GzipInput;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.formats.aof.AofFormatException;
 import dev.dunlin.formats.aof.AofManifest.AofFile;

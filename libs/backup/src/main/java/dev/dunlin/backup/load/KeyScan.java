@@ -2,9 +2,6 @@
 package dev.dunlin.backup.load;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
-
-import dev.dunlin.base.advice.Advice;
-
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.backup.follow.Counters;
@@ -18,6 +15,7 @@ import dev.dunlin.backup.source.PartSize;
 import dev.dunlin.backup.source.ReadBudgetRules;
 import dev.dunlin.backup.source.ReplySizes;
 import dev.dunlin.backup.source.ValueSizes;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.formats.rdb.PayloadFile;
 import dev.dunlin.formats.rdb.RdbFormatException;
 import dev.dunlin.formats.rdb.RdbRecord;

@@ -3,8 +3,6 @@ package dev.dunlin.backup.load;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.configuration.StoredLibraries;
 import dev.dunlin.backup.load.MemoryCheck.Purpose;
 import dev.dunlin.backup.run.BackupException;
@@ -13,6 +11,7 @@ import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.backup.source.ReadBudget;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.NodeMemory;
 import dev.dunlin.base.cluster.SlotSet;
 import java.io.IOException;

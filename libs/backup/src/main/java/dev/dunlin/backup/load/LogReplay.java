@@ -2,15 +2,13 @@
 package dev.dunlin.backup.load;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
-
-import dev.dunlin.base.advice.Advice;
-
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.backup.log.CommandText;
 import dev.dunlin.backup.log.LogRecord;
 import dev.dunlin.backup.log.LoggedCommand;
 import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.formats.rdb.ValueCommands;

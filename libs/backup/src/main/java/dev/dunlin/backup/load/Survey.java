@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
-import dev.dunlin.base.advice.AdvisedCommand;
-
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
@@ -13,6 +11,7 @@ import dev.dunlin.backup.server.Shard;
 import dev.dunlin.backup.server.Tracking;
 import dev.dunlin.backup.source.BudgetedLink;
 import dev.dunlin.backup.source.ReadBudget;
+import dev.dunlin.base.advice.AdvisedCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,7 +2,6 @@
 package dev.dunlin.backup.run;
 
 import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.base.service.Problem;
 import java.io.IOException;
 

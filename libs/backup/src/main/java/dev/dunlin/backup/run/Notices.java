@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.run;
 
-import java.util.List;
-
 import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.base.service.Problem;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 

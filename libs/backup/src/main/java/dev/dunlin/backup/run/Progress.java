@@ -2,7 +2,6 @@
 package dev.dunlin.backup.run;
 
 import dev.dunlin.base.advice.Advice;
-
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;

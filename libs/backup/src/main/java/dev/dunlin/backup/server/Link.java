@@ -2,12 +2,10 @@
 package dev.dunlin.backup.server;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
-
-import dev.dunlin.base.advice.Advice;
-
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.secrets.NodeLogin;

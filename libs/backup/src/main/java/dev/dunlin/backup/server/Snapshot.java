@@ -3,11 +3,10 @@ package dev.dunlin.backup.server;
 
 import static dev.dunlin.base.advice.Advice.commandName;
 
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.BlockInput;
 import dev.dunlin.backup.run.Progress;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotHold;

@@ -2,9 +2,6 @@
 package dev.dunlin.backup.setaside;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
-
-import dev.dunlin.base.advice.Advice;
-
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.backup.ClusterTag;
@@ -14,6 +11,7 @@ import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Servers;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.SetAsideCopy;
 import java.io.IOException;

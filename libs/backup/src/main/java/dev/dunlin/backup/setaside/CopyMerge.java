@@ -3,8 +3,6 @@ package dev.dunlin.backup.setaside;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.load.Approval;
 import dev.dunlin.backup.load.FileInput;
 import dev.dunlin.backup.load.Input;
@@ -16,6 +14,7 @@ import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.backup.server.Servers;
+import dev.dunlin.base.advice.Advice;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

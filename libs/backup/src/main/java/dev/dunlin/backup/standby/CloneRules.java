@@ -3,12 +3,11 @@ package dev.dunlin.backup.standby;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.standby.PairRules.Decision;
 import dev.dunlin.backup.standby.PairRules.RoleChange;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FollowerNote;
 import dev.dunlin.base.feed.Pairing;

@@ -3,9 +3,8 @@ package dev.dunlin.backup.standby;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.server.ServerInfo;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.feed.FeedReport;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.ClusterWatch;
 import dev.dunlin.backup.feed.FeedRules;
@@ -10,6 +8,7 @@ import dev.dunlin.backup.feed.NodeReport;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.base.feed.FeedStatus;

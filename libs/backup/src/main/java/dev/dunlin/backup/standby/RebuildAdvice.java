@@ -3,11 +3,9 @@ package dev.dunlin.backup.standby;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.advice.AdvisedCommand;
-
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.standby.PairRules.Side;
+import dev.dunlin.base.advice.Advice;
+import dev.dunlin.base.advice.AdvisedCommand;
 import dev.dunlin.base.feed.Pairing;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -3,10 +3,9 @@ package dev.dunlin.backup.standby;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.feed.Pairing;
 
 /// Decides whether a cluster may become the standby of an active one by `clusterctl standby rejoin`. Pure.

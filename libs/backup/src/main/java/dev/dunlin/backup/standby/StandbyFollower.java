@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.NodeReport;
 import dev.dunlin.backup.run.BackupException;
@@ -12,6 +10,7 @@ import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Task;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.Ids;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.config.ConfigItem;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
-import dev.dunlin.base.advice.Advice;
-
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.backup.feed.Change;
@@ -16,6 +14,7 @@ import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Notices;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.server.Link;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedState;

@@ -3,8 +3,6 @@ package dev.dunlin.backup.standby;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.advice.Advice;
-
 import dev.dunlin.backup.configuration.UserCopy;
 import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.ClusterWatch;
@@ -17,6 +15,7 @@ import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.standby.PairRules.RoleChange;
 import dev.dunlin.backup.standby.PairRules.Side;
 import dev.dunlin.backup.standby.SwitchoverAction.Wait;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.Ids;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
-import static dev.dunlin.base.advice.Advice.clusterctl;
-
-import dev.dunlin.base.advice.Advice;
-
 import static dev.dunlin.backup.standby.SwitchoverView.all;
 import static dev.dunlin.backup.standby.SwitchoverView.has;
 import static dev.dunlin.backup.standby.SwitchoverView.refusal;
+import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.backup.feed.NodeReport;
 import dev.dunlin.backup.run.BackupException;
@@ -16,6 +13,7 @@ import dev.dunlin.backup.standby.PairRules.Side;
 import dev.dunlin.backup.standby.SwitchoverAction.Wait;
 import dev.dunlin.backup.standby.SwitchoverView.Stage;
 import dev.dunlin.base.Invariant;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.Pairing.Role;
 import dev.dunlin.base.feed.StandbyPosition;

@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
-import static dev.dunlin.base.advice.Advice.commandName;
-
 import static dev.dunlin.base.advice.Advice.clusterctl;
-
-import dev.dunlin.base.advice.Advice;
+import static dev.dunlin.base.advice.Advice.commandName;
 
 import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.Cursor;
 import dev.dunlin.backup.feed.NodeReport;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.Servers;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.Pairing.Role;

@@ -2,7 +2,6 @@
 package dev.dunlin.backup.store;
 
 import static dev.dunlin.base.advice.Advice.commandName;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.backup.run.BackupException;

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
-import dev.dunlin.base.advice.Advice;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.Cursor;
 import dev.dunlin.backup.feed.NodeReport;
 import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
-import dev.dunlin.base.advice.Advice;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.backup.server.Servers;
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.base.service.Problem;

@@ -1,19 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.service;
 
-import java.util.List;
-
-import dev.dunlin.base.advice.AdviceCodec;
-
-import dev.dunlin.base.advice.AdvisedCommand;
-
-import dev.dunlin.base.advice.Advice;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.base.advice.Advice;
+import dev.dunlin.base.advice.AdviceCodec;
+import dev.dunlin.base.advice.AdvisedCommand;
 import dev.dunlin.base.cluster.Fields;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
+import java.util.List;
 import java.util.stream.Stream;
 
 /// Something that an operator should know about a follower or a rehearsal.

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.service;
 
-import dev.dunlin.base.advice.AdviceCodec;
-
 import dev.dunlin.base.advice.Advice;
-
+import dev.dunlin.base.advice.AdviceCodec;
 import dev.dunlin.base.cluster.Fields;
 import java.util.List;
 import java.util.function.Function;

@@ -2,7 +2,6 @@
 package dev.dunlin.formats.rdb;
 
 import static dev.dunlin.base.advice.Advice.commandName;
-
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 

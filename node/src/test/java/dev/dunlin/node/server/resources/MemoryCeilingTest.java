@@ -2,6 +2,7 @@
 package dev.dunlin.node.server.resources;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.ServerProcess;
 import dev.dunlin.testkit.Await;
