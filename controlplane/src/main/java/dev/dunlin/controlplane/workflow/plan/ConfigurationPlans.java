@@ -109,9 +109,12 @@ public record ConfigurationPlans(KnownNodes known, ClusterSnapshot snapshot) {
 
     /// {@return a warning for each joining node that cannot store the cluster's stored configuration}
     public List<String> cannotStore(List<NodeProbe> joining) {
+        // The first version of a cluster without replicas says only that, and no node needs it.
+        long emptyVersion = snapshot.declaresNoReplicas() ? 1 : 0;
         boolean anyStored =
                 snapshot.topology().nodes().stream()
-                        .anyMatch(node -> Info.configurationVersion(snapshot.infoOf(node)) > 0);
+                        .anyMatch(node ->
+                                Info.configurationVersion(snapshot.infoOf(node)) > emptyVersion);
         return joining.stream()
                 .filter(node -> anyStored && Info.configurationVersion(node.info()) < 0)
                 .map(node ->
