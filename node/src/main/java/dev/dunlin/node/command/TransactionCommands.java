@@ -25,66 +25,14 @@ import java.util.List;
 public final class TransactionCommands {
     /// {@return the family's rows, fresh for each node because a row counts its calls}
     // spotless:off
-    public static List<Command> table() {
-        return List.of(
-                //       name      arity  handler                       category       flags
-                command(
-                        "multi",
-                        1,
-                        TransactionCommands::multi,
-                        "transaction",
-                        NOSCRIPT,
-                        LOADING,
-                        STALE,
-                        FAST,
-                        ALLOW_BUSY,
-                        NOT_QUEUED),
-                command(
-                                "exec",
-                                1,
-                                TransactionCommands::exec,
-                                "transaction",
-                                NOSCRIPT,
-                                LOADING,
-                                STALE,
-                                SKIP_SLOWLOG,
-                                NOT_QUEUED)
-                        .concerningKeys(),
-                command(
-                        "discard",
-                        1,
-                        TransactionCommands::discard,
-                        "transaction",
-                        NOSCRIPT,
-                        LOADING,
-                        STALE,
-                        FAST,
-                        ALLOW_BUSY,
-                        NOT_QUEUED),
-                command(
-                        "watch",
-                        -2,
-                        KeySpec.all("RO"),
-                        TransactionCommands::watch,
-                        "transaction",
-                        NOSCRIPT,
-                        LOADING,
-                        STALE,
-                        FAST,
-                        ALLOW_BUSY,
-                        NOT_QUEUED),
-                command(
-                        "unwatch",
-                        1,
-                        TransactionCommands::unwatch,
-                        "transaction",
-                        NOSCRIPT,
-                        LOADING,
-                        STALE,
-                        FAST,
-                        ALLOW_BUSY));
-    }
-
+    public static List<Command> table() { return List.of(
+        //       name      arity  handler                       category       flags
+        command("multi",    1,    TransactionCommands::multi,   "transaction", NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY, NOT_QUEUED),
+        command("exec",     1,    TransactionCommands::exec,    "transaction", NOSCRIPT, LOADING, STALE, SKIP_SLOWLOG, NOT_QUEUED).concerningKeys(),
+        command("discard",  1,    TransactionCommands::discard, "transaction", NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY, NOT_QUEUED),
+        command("watch",   -2,    KeySpec.all("RO"),
+                                  TransactionCommands::watch,   "transaction", NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY, NOT_QUEUED),
+        command("unwatch",  1,    TransactionCommands::unwatch, "transaction", NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY)); }
     // spotless:on
 
     private TransactionCommands() {}

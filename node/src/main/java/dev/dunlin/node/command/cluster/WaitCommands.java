@@ -51,13 +51,10 @@ public final class WaitCommands {
 
     /// {@return the family's rows, fresh for each node because a row counts its calls}
     // spotless:off
-    public static List<Command> table() {
-        return List.of(
-                //       name        arity  handler                category      flags
-                command("wait", 3, WaitCommands::waitFor, "connection", Flag.BLOCKING),
-                command("waitaof", 4, WaitCommands::waitaof, "connection", Flag.BLOCKING));
-    }
-
+    public static List<Command> table() { return List.of(
+        //       name        arity  handler                category      flags
+        command("wait",        3,   WaitCommands::waitFor, "connection", Flag.BLOCKING),
+        command("waitaof",     4,   WaitCommands::waitaof, "connection", Flag.BLOCKING)); }
     // spotless:on
 
     /// What a client waits for, and the reply that it gets, whether that was reached or not.

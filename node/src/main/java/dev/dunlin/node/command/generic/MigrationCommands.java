@@ -46,47 +46,15 @@ public final class MigrationCommands {
 
     /// {@return the family's rows, fresh for each node because a row counts its calls}
     // spotless:off
-    public static List<Command> table() {
-        return List.of(
-                //       name              arity  keys                                  handler
-                //                  category              flags
-                command(
-                        "dump",
-                        2,
-                        KeySpec.first("RO", "access"),
-                        MigrationCommands::dump,
-                        "keyspace",
-                        READONLY),
-                command(
-                                "restore",
-                                -4,
-                                KeySpec.first("OW", "update"),
-                                MigrationCommands::restore,
-                                "keyspace dangerous",
-                                WRITE,
-                                DENYOOM)
-                        .askingOnlyIf(args -> sliceStep(args) == SliceStep.PROBE),
-                command(
-                        "restore-asking",
-                        -4,
-                        KeySpec.first("OW", "update"),
-                        MigrationCommands::restore,
-                        "keyspace dangerous",
-                        WRITE,
-                        DENYOOM,
-                        ASKING),
-                command(
-                                "migrate",
-                                -6,
-                                MigrateRequest.KEYS,
-                                MigrationCommands::migrate,
-                                "keyspace dangerous",
-                                WRITE,
-                                Flag.MOVABLEKEYS)
-                        .findingKeysBy(MigrateRequest::forEachKey)
-                        .hiding(Secrets.after("auth", 1, 6).and(Secrets.after("auth2", 2, 6))));
-    }
-
+    public static List<Command> table() { return List.of(
+        //       name              arity  keys                                  handler                       category              flags
+        command("dump",              2,   KeySpec.first("RO", "access"),        MigrationCommands::dump,      "keyspace",           READONLY),
+        command("restore",          -4,   KeySpec.first("OW", "update"),        MigrationCommands::restore,   "keyspace dangerous", WRITE, DENYOOM)
+                .askingOnlyIf(args -> sliceStep(args) == SliceStep.PROBE),
+        command("restore-asking",   -4,   KeySpec.first("OW", "update"),        MigrationCommands::restore,   "keyspace dangerous", WRITE, DENYOOM, ASKING),
+        command("migrate",          -6,   MigrateRequest.KEYS,                  MigrationCommands::migrate,   "keyspace dangerous", WRITE, Flag.MOVABLEKEYS)
+                                         .findingKeysBy(MigrateRequest::forEachKey)
+                                         .hiding(Secrets.after("auth", 1, 6).and(Secrets.after("auth2", 2, 6)))); }
     // spotless:on
 
     private static void dump(CommandContext ctx, Args args, ReplyWriter reply) {

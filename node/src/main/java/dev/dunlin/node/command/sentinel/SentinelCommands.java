@@ -52,97 +52,19 @@ public final class SentinelCommands {
     /// {@return the family's rows, fresh for each node because a row counts its calls}
     // spotless:off
     public static List<Command> table() {
-        return List.of(
-                container(
-                        "sentinel",
-                        -2,
-                        "",
-                        List.of(
-                                //       name                               arity  handler
-                                //             category  flags
-                                command(
-                                        "sentinel|ckquorum",
-                                        3,
-                                        SentinelCommands::checkQuorum,
-                                        "",
-                                        NOSCRIPT,
-                                        LOADING,
-                                        STALE),
-                                command(
-                                        "sentinel|failover",
-                                        3,
-                                        SentinelCommands::failover,
-                                        "",
-                                        ADMIN,
-                                        NOSCRIPT,
-                                        NO_MULTI,
-                                        STALE,
-                                        PLAIN_ARGS),
-                                command(
-                                        "sentinel|get-master-addr-by-name",
-                                        3,
-                                        SentinelCommands::address,
-                                        "",
-                                        NOSCRIPT,
-                                        LOADING,
-                                        STALE),
-                                command(
-                                        "sentinel|help",
-                                        2,
-                                        SentinelCommands::help,
-                                        "",
-                                        LOADING,
-                                        STALE),
-                                command(
-                                        "sentinel|master",
-                                        3,
-                                        SentinelCommands::primary,
-                                        "",
-                                        NOSCRIPT,
-                                        LOADING,
-                                        STALE),
-                                command(
-                                        "sentinel|masters",
-                                        2,
-                                        SentinelCommands::primaries,
-                                        "",
-                                        NOSCRIPT,
-                                        LOADING,
-                                        STALE),
-                                command(
-                                        "sentinel|myid",
-                                        2,
-                                        SentinelCommands::myId,
-                                        "",
-                                        NOSCRIPT,
-                                        LOADING,
-                                        STALE),
-                                command(
-                                        "sentinel|replicas",
-                                        3,
-                                        SentinelCommands::replicas,
-                                        "",
-                                        NOSCRIPT,
-                                        LOADING,
-                                        STALE),
-                                command(
-                                        "sentinel|sentinels",
-                                        3,
-                                        SentinelCommands::sentinels,
-                                        "",
-                                        NOSCRIPT,
-                                        LOADING,
-                                        STALE),
-                                command(
-                                        "sentinel|slaves",
-                                        3,
-                                        SentinelCommands::replicas,
-                                        "",
-                                        NOSCRIPT,
-                                        LOADING,
-                                        STALE))));
+        return List.of(container("sentinel", -2, "", List.of(
+            //       name                               arity  handler                       category  flags
+            command("sentinel|ckquorum",                 3,    SentinelCommands::checkQuorum, "",      NOSCRIPT, LOADING, STALE),
+            command("sentinel|failover",                 3,    SentinelCommands::failover,    "",      ADMIN, NOSCRIPT, NO_MULTI, STALE, PLAIN_ARGS),
+            command("sentinel|get-master-addr-by-name",  3,    SentinelCommands::address,     "",      NOSCRIPT, LOADING, STALE),
+            command("sentinel|help",                     2,    SentinelCommands::help,        "",      LOADING, STALE),
+            command("sentinel|master",                   3,    SentinelCommands::primary,     "",      NOSCRIPT, LOADING, STALE),
+            command("sentinel|masters",                  2,    SentinelCommands::primaries,   "",      NOSCRIPT, LOADING, STALE),
+            command("sentinel|myid",                     2,    SentinelCommands::myId,        "",      NOSCRIPT, LOADING, STALE),
+            command("sentinel|replicas",                 3,    SentinelCommands::replicas,    "",      NOSCRIPT, LOADING, STALE),
+            command("sentinel|sentinels",                3,    SentinelCommands::sentinels,   "",      NOSCRIPT, LOADING, STALE),
+            command("sentinel|slaves",                   3,    SentinelCommands::replicas,    "",      NOSCRIPT, LOADING, STALE))));
     }
-
     // spotless:on
 
     /// {@return the shard as the client sees it; null until the node has joined its cluster}

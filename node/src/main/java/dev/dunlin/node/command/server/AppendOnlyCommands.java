@@ -33,19 +33,9 @@ public final class AppendOnlyCommands {
 
     /// {@return the family's rows, fresh for each node because a row counts its calls}
     // spotless:off
-    public static List<Command> table() {
-        return List.of(
-                //       name            arity  handler                      category  flags
-                command(
-                        "bgrewriteaof",
-                        1,
-                        AppendOnlyCommands::rewrite,
-                        "",
-                        ADMIN,
-                        NOSCRIPT,
-                        NO_ASYNC_LOADING));
-    }
-
+    public static List<Command> table() { return List.of(
+        //       name            arity  handler                      category  flags
+        command("bgrewriteaof",    1,   AppendOnlyCommands::rewrite, "",       ADMIN, NOSCRIPT, NO_ASYNC_LOADING)); }
     // spotless:on
 
     private static void rewrite(CommandContext ctx, Args args, ReplyWriter reply) {

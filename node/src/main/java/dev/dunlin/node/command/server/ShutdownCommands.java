@@ -43,23 +43,9 @@ public final class ShutdownCommands {
 
     /// {@return the family's rows, fresh for each node because a row counts its calls}
     // spotless:off
-    public static List<Command> table() {
-        return List.of(
-                //       name        arity  handler                     category  flags
-                command(
-                        "shutdown",
-                        -1,
-                        ShutdownCommands::shutdown,
-                        "",
-                        ADMIN,
-                        NOSCRIPT,
-                        LOADING,
-                        STALE,
-                        NO_MULTI,
-                        ALLOW_BUSY,
-                        PLAIN_ARGS));
-    }
-
+    public static List<Command> table() { return List.of(
+        //       name        arity  handler                     category  flags
+        command("shutdown",   -1,   ShutdownCommands::shutdown, "",       ADMIN, NOSCRIPT, LOADING, STALE, NO_MULTI, ALLOW_BUSY, PLAIN_ARGS)); }
     // spotless:on
 
     private static void shutdown(CommandContext ctx, Args args, ReplyWriter reply) {
