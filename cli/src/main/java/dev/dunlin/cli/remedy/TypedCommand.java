@@ -13,7 +13,7 @@ import picocli.CommandLine.ParseResult;
 /// The command that the operator has typed, for the advice to repeat it.
 public record TypedCommand(ParseResult typed) {
     /// {@return the typed arguments with the advised options, which replace those of the same name} `--flag=false` removes
-    /// a flag. Advice for another command stays as it is. The route adds the connection options, and the operator chooses the output format anew.
+    /// a flag. Advice for another command stays as it is. The route adds the connection options, and the operator chooses the output format again.
     public AdvisedCommand repeat(AdvisedCommand advised) {
         CommandSpec command = typed.commandSpec();
         if (!command.names().contains(advised.name())) {

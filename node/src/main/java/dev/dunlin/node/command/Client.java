@@ -520,7 +520,7 @@ public final class Client {
         return blocked != null && blocked.kind() == kind;
     }
 
-    /// Ends a wait of this kind. One that has replaced it goes on.
+    /// Ends a wait of the given kind. One that has replaced it goes on.
     public void unblock(ClientWait.Kind kind) {
         if (waitsFor(kind)) {
             blocked = null;

@@ -12,7 +12,7 @@ public record ClusterReport(List<Incident> incidents, long clockAheadMs) {
         incidents = List.copyOf(incidents);
     }
 
-    /// {@return whether it has an unresolved incident of this kind}
+    /// {@return whether it has an unresolved incident of the given kind}
     boolean has(Incident.Kind kind) {
         return incidents.stream()
                 .anyMatch(incident -> incident.kind() == kind && !incident.resolved());

@@ -199,7 +199,7 @@ final class RetentionSimulation {
         }
     }
 
-    /// A run that prunes must notice that the keys of a former shard are gone, whoever has those slots now.
+    /// A run that prunes must notice that the keys of a former shard are gone, whichever shard has those slots now.
     private void promiseForEmptiedSlots() {
         if (last != null
                 && last.census().shards().stream()

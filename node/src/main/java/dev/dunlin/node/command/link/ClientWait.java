@@ -22,7 +22,7 @@ public interface ClientWait {
         /// Its next command has not begun, because it waits for memory.
         MEMORY;
 
-        /// {@return whether a client that has a wait of this kind may get one of another} A command that has not begun cannot
+        /// {@return whether a client that has this wait may get the next one} A command that has not begun cannot
         /// block, and a client that waits has no next command yet.
         public boolean mayBecome(Kind next) {
             return next == ANSWERED || (next == COMMAND && (this == COMMAND || this == ANSWERED));
