@@ -271,7 +271,7 @@ jobs:
       # The scan reads the jars that are shipped, and not the POMs, so it sees the versions that Maven has chosen.
       - run: ./clusterctl --version && ./dunlin-node --version && ./dunlin-controlplane --version
       - run: mkdir shipped && for module in node cli controlplane; do cp -r "$module/target/lib" "shipped/$module"; done
-      - uses: anchore/scan-action@v6
+      - uses: anchore/scan-action@v7
         with:
           path: shipped
           severity-cutoff: high

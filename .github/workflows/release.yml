@@ -32,7 +32,7 @@ jobs:
       - run: bin/dev package --this-arch
       - if: matrix.architecture != 'amd64'
         run: rm -r target/packages/maven target/packages/SHA256SUMS
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: packages-${{ matrix.architecture }}
           path: target/packages
@@ -55,7 +55,7 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/toolchain
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           pattern: packages-*
           merge-multiple: true

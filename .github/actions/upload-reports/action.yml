@@ -13,7 +13,7 @@ runs:
         sudo mkdir -p target/logs
         sudo find /tmp -path '/tmp/dunlin-test*' -type f -name '*log' -exec cp --parents -t target/logs {} +
         sudo chown -R "$USER" .
-    - uses: actions/upload-artifact@v4
+    - uses: actions/upload-artifact@v7
       with:
         name: ${{ inputs.name }}
         path: |
