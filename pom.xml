@@ -79,6 +79,9 @@
 
     <!-- Tests that repeat another one in a further variant; -Dtest.long runs them too. See Repetition in the test kit. -->
     <test.excludedGroups>repetition</test.excludedGroups>
+
+    <!-- Surefire's filter of tags. System tests are slow and some need root, so they run only with -Psystem, or if -Dtest names them. -->
+    <groups>!system</groups>
   </properties>
 
   <dependencyManagement>
@@ -529,6 +532,18 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- Runs the system tests too. -->
+    <profile>
+      <id>system</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <groups/>
+      </properties>
     </profile>
     <!-- bin/dev verify with all repetition. -->
     <profile>

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /// Marks a test or a class that starts programs of Dunlin as processes, or that mostly waits for real failovers.
-/// `bin/dev test --system` runs these tests, and `bin/dev test` the others.
+/// `bin/dev test --system` runs these tests, and `bin/dev test` the others. Maven runs them with `-Psystem`.
 @Tag(SystemTest.TAG)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "system tests need Linux")
 @Inherited
