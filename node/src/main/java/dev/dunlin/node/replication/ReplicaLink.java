@@ -45,16 +45,7 @@ import org.slf4j.LoggerFactory;
 ///                   +---------- +CONTINUE --------------+
 /// ```
 ///
-/// | From | To | When |
-/// |---|---|---|
-/// | CONNECTING | HANDSHAKE | the connection is open |
-/// | HANDSHAKE | CONNECTED | the primary continues its stream |
-/// | HANDSHAKE | TRANSFER | the primary offers its data set, and the owner accepts it |
-/// | TRANSFER | LOADING | the last byte of the data set has arrived |
-/// | LOADING | CONNECTED | the data set is stored, checked and loaded |
-/// | any | NONE | [#close]; in LOADING, a lost connection closes the link only after the load |
-///
-/// There are no other transitions. The tests' `FakeNode` checks each one that it sees.
+/// [LinkState] has the cause of each transition, and checks it.
 ///
 /// The data set is written to a temporary file, and loaded only when it is complete and readable. So a failed sync costs only time:
 /// the old data is still there. While the file is being loaded, nothing is read from the connection.
@@ -121,7 +112,6 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
     private LinkState linkState = LinkState.CONNECTING;
     private @Nullable PeerSocket socket;
     private long heardMs;
-    private boolean closed;
 
     /// Why the connection was lost in LOADING, or null.
     private @Nullable String lostWhileLoading;
@@ -308,12 +298,11 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
     ///
     /// @param forget whether our data may not match our offset any more
     void close(String reason, boolean forget) {
-        if (closed) {
+        if (isClosed()) {
             return;
         }
-        closed = true;
         boolean loading = linkState == LinkState.LOADING && loadStarted;
-        linkState = LinkState.NONE;
+        linkState = linkState.to(LinkState.NONE);
         PeerSocket open = socket;
         if (open != null) {
             open.close();
@@ -349,7 +338,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
     // ---- Connection ----
 
     private void open(ChannelFactory<? extends Channel> channels, InetSocketAddress address) {
-        if (closed) {
+        if (isClosed()) {
             return;
         }
         ChannelFuture connecting =
@@ -373,7 +362,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-        if (!closed) {
+        if (!isClosed()) {
             DirectReceive.start(ctx.channel(), this);
             enter(LinkState.HANDSHAKE);
             heardMs = host.steadyMs();
@@ -453,7 +442,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
     }
 
     private void read(ByteBuf in) throws ProtocolViolation {
-        while (in.isReadable() && !closed) {
+        while (in.isReadable() && !isClosed()) {
             switch (linkState) {
                 case HANDSHAKE -> readLine(in);
                 case TRANSFER -> readTransfer(in);
@@ -465,8 +454,12 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
         }
     }
 
+    private boolean isClosed() {
+        return linkState == LinkState.NONE;
+    }
+
     private void enter(LinkState next) {
-        linkState = next;
+        linkState = linkState.to(next);
         owner.onState(this, next);
     }
 
@@ -592,7 +585,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
     }
 
     private void onStored(SpoolFile file, Optional<IOException> error) {
-        if (closed) {
+        if (isClosed()) {
             return;
         }
         if (error.isPresent()) {
@@ -603,7 +596,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
     }
 
     private void onChecked(SpoolFile file, Optional<String> problem) {
-        if (closed) {
+        if (isClosed()) {
             return;
         }
         if (problem.isPresent()) {
@@ -616,7 +609,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
     }
 
     private void onLoaded(ReplicationHost.LoadResult result) {
-        if (closed) {
+        if (isClosed()) {
             return;
         }
         loadStarted = false;
@@ -707,12 +700,12 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
 
     @Override
     public int onAhead(long address, int bytes) {
-        return closed ? bytes : host.lookAhead(db, address, bytes);
+        return isClosed() ? bytes : host.lookAhead(db, address, bytes);
     }
 
     @Override
     public void onCommand(ReplicatedCommand command) {
-        if (closed) {
+        if (isClosed()) {
             return;
         }
         control = false;
@@ -780,7 +773,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
     @Override
     public void onTransactionStart() {
         inTransaction = true;
-        if (!closed) {
+        if (!isClosed()) {
             host.transactionStarted();
         }
     }
@@ -788,14 +781,14 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
     @Override
     public void onTransactionEnd() {
         inTransaction = false;
-        if (!closed) {
+        if (!isClosed()) {
             host.transactionEnded();
         }
     }
 
     @Override
     public void onApplied(ByteBuf buffer, int index, int length) {
-        if (closed) {
+        if (isClosed()) {
             return;
         }
         // Empty lines before a command count in the stream, but do not belong to the command.

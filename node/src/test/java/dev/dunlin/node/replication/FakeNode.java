@@ -2,7 +2,6 @@
 package dev.dunlin.node.replication;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.formats.replication.ReplicaStreamParser;
 import dev.dunlin.formats.replication.ReplicatedCommand;
@@ -32,7 +31,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -54,8 +52,6 @@ final class FakeNode implements ReplicationHost, AutoCloseable {
     private final Map<Integer, Map<String, String>> data = new TreeMap<>();
 
     private final List<String> applied = new ArrayList<>();
-    private final List<String> illegalTransitions = new CopyOnWriteArrayList<>();
-    private LinkState lastLinkState = LinkState.NONE;
     private boolean sizesKnown;
     private int sliceBytes = 4_000;
     private boolean snapshotsHeld;
@@ -261,29 +257,9 @@ final class FakeNode implements ReplicationHost, AutoCloseable {
         loop.submit(replication::close).syncUninterruptibly();
         group.shutdownGracefully(0, 5, TimeUnit.SECONDS).syncUninterruptibly();
         files.close();
-        assertThat(illegalTransitions).as("transitions that ReplicaLink does not list").isEmpty();
     }
 
     // ---- ReplicationHost ----
-
-    @Override
-    public void linkChanged(LinkState next) {
-        boolean legal =
-                switch (next) {
-                    // The role enters these, when it drops a link or makes a new one.
-                    case NONE, CONNECT, CONNECTING -> true;
-                    case HANDSHAKE -> lastLinkState == LinkState.CONNECTING;
-                    case TRANSFER -> lastLinkState == LinkState.HANDSHAKE;
-                    case LOADING -> lastLinkState == LinkState.TRANSFER;
-                    case CONNECTED ->
-                            lastLinkState == LinkState.HANDSHAKE
-                                    || lastLinkState == LinkState.LOADING;
-                };
-        if (!legal) {
-            illegalTransitions.add(lastLinkState + " -> " + next);
-        }
-        lastLinkState = next;
-    }
 
     @Override
     public long steadyMs() {
