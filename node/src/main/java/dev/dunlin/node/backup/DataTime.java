@@ -47,7 +47,7 @@ public final class DataTime {
     private long storedMs;
 
     /// Call it before the node changes its data files.
-    public DataTime(Settings settings, StateFiles files) {
+    DataTime(Settings settings, StateFiles files) {
         this.files = files;
         file = Path.of(settings.path(Directives.CLUSTER_CONFIG_FILE) + ".data-time");
         if (!settings.get(Directives.CLUSTER_ENABLED)) {

@@ -30,7 +30,7 @@ public final class KnownCopies {
     private final LongSupplier unixMs;
     private List<KnownCopy> stored = List.of();
 
-    public KnownCopies(Settings settings, StateFiles files, LongSupplier unixMs) {
+    KnownCopies(Settings settings, StateFiles files, LongSupplier unixMs) {
         this.files = files;
         this.unixMs = unixMs;
         file = Path.of(settings.path(Directives.CLUSTER_CONFIG_FILE) + ".copies");
@@ -73,7 +73,7 @@ public final class KnownCopies {
     }
 
     /// Forgets the copies of a cluster that this node has left.
-    public void forget() {
+    void forget() {
         replace(List.of());
     }
 

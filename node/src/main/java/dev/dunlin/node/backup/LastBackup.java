@@ -28,7 +28,7 @@ public final class LastBackup {
     private final Path file;
     private BackupStatus status = BackupStatus.NONE;
 
-    public LastBackup(Settings settings, StateFiles files) {
+    LastBackup(Settings settings, StateFiles files) {
         this.files = files;
         file = Path.of(settings.path(Directives.CLUSTER_CONFIG_FILE) + ".last-backup");
         if (settings.get(Directives.CLUSTER_ENABLED) && Files.exists(file)) {
@@ -66,7 +66,7 @@ public final class LastBackup {
     }
 
     /// Forgets the backups of a cluster that this node has left.
-    public void forget() {
+    void forget() {
         replace(BackupStatus.NONE);
     }
 

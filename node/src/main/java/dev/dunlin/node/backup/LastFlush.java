@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /// Keeps the last flush of keys in `nodes.conf.last-flush`, so that the next backup learns of it even if the node restarts before that.
 ///
 /// Thread: owned by the node's loop.
-public final class LastFlush {
+final class LastFlush {
     private static final Logger LOG = LoggerFactory.getLogger(LastFlush.class);
 
     private final StateFiles files;
@@ -24,7 +24,7 @@ public final class LastFlush {
     private final boolean clustered;
     private String stored = "";
 
-    public LastFlush(Settings settings, StateFiles files, Flushes flushes) {
+    LastFlush(Settings settings, StateFiles files, Flushes flushes) {
         this.files = files;
         this.flushes = flushes;
         file = Path.of(settings.path(Directives.CLUSTER_CONFIG_FILE) + ".last-flush");
@@ -39,7 +39,11 @@ public final class LastFlush {
         }
     }
 
-    public void tick() {
+    void forget() {
+        flushes.lastOfKeys("");
+    }
+
+    void tick() {
         if (!clustered || flushes.lastOfKeys().equals(stored)) {
             return;
         }

@@ -29,7 +29,7 @@ public final class RecentLoads {
     /// Encoded once, because INFO is frequent and loads are rare.
     private Map<String, String> fields = Map.of();
 
-    public RecentLoads(Settings settings, StateFiles files) {
+    RecentLoads(Settings settings, StateFiles files) {
         this.files = files;
         file = Path.of(settings.path(Directives.CLUSTER_CONFIG_FILE) + ".loads");
         if (settings.get(Directives.CLUSTER_ENABLED) && Files.exists(file)) {
@@ -56,7 +56,7 @@ public final class RecentLoads {
     }
 
     /// Forgets the loads of a cluster that this node has left.
-    public void forget() {
+    void forget() {
         if (!loads.isEmpty()) {
             replace(List.of());
         }

@@ -37,7 +37,7 @@ public final class RestartLosses {
     private final RestartLossRules rules;
     private List<String> stored;
 
-    public RestartLosses(Settings settings, StateFiles files, LongSupplier wallClockMs) {
+    RestartLosses(Settings settings, StateFiles files, LongSupplier wallClockMs) {
         this.wallClockMs = wallClockMs;
         this.settings = settings;
         this.files = files;
@@ -159,7 +159,7 @@ public final class RestartLosses {
     }
 
     /// Forgets the slots of a cluster that this node has left.
-    public void forget() {
+    void forget() {
         rules.forget();
         store();
     }

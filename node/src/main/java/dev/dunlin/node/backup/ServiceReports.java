@@ -42,7 +42,7 @@ public final class ServiceReports {
     private final LongSupplier unixMs;
     private List<ReceivedReport> reports = List.of();
 
-    public ServiceReports(Settings settings, StateFiles files, LongSupplier unixMs) {
+    ServiceReports(Settings settings, StateFiles files, LongSupplier unixMs) {
         this.files = files;
         this.unixMs = unixMs;
         file = Path.of(settings.path(Directives.CLUSTER_CONFIG_FILE) + ".services");
@@ -93,7 +93,7 @@ public final class ServiceReports {
     }
 
     /// Forgets the reports about a cluster that this node has left.
-    public void forget() {
+    void forget() {
         if (!reports.isEmpty()) {
             reports = List.of();
             store();

@@ -69,7 +69,7 @@ public final class StateFiles {
     }
 
     /// Retries what has failed, because the next change of a file may be days away. Called at each tick.
-    public void tick(long steadyMs) {
+    void tick(long steadyMs) {
         if (!toRetry.isEmpty() && steadyMs >= retryMs) {
             retryMs = steadyMs + RETRY_MS;
             retry();
@@ -79,7 +79,7 @@ public final class StateFiles {
     /// Gives each change a last attempt.
     ///
     /// @return completed when those have ended, which is never if the disk hangs
-    public CompletableFuture<Boolean> close() {
+    CompletableFuture<Boolean> close() {
         closing = true;
         retry();
         return closed;

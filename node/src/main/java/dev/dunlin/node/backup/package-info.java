@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// What a node of a cluster knows about backups (ADR 58). `clusterctl` makes and loads them.
 ///
-/// [HeldSlots] has the slots that wait for a backup, and [LastBackup] the result of the last one that was made.
-/// [KnownCopies] and [DataTime] have what a recovery needs to find the newest copy. [RestartLosses] notices lost files.
-/// [RecentLoads] has the latest restores and imports. [StateFiles] writes what no reply waits for.
+/// [HeldSlots] has the slots that wait for a backup. [NodeRecords] has all that no reply waits for, and [StateFiles] writes that.
+/// Of those records, [KnownCopies] and [DataTime] let a recovery find the newest copy, and [RestartLosses] notices lost files.
 @NullMarked
 package dev.dunlin.node.backup;
 

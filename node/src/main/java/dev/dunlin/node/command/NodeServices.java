@@ -2,13 +2,8 @@
 package dev.dunlin.node.command;
 
 import dev.dunlin.node.audit.AuditLog;
-import dev.dunlin.node.backup.DataTime;
 import dev.dunlin.node.backup.HeldSlots;
-import dev.dunlin.node.backup.KnownCopies;
-import dev.dunlin.node.backup.LastBackup;
-import dev.dunlin.node.backup.RecentLoads;
-import dev.dunlin.node.backup.RestartLosses;
-import dev.dunlin.node.backup.ServiceReports;
+import dev.dunlin.node.backup.NodeRecords;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.Settings;
@@ -189,17 +184,7 @@ public interface NodeServices {
 
     HeldSlots heldSlots();
 
-    LastBackup lastBackup();
-
-    KnownCopies knownCopies();
-
-    ServiceReports serviceReports();
-
-    RecentLoads recentLoads();
-
-    DataTime dataTime();
-
-    RestartLosses restartLosses();
+    NodeRecords records();
 
     /// Writes the libraries that the stored configuration has changed, if this node may change its data now.
     void writeStoredLibraries();

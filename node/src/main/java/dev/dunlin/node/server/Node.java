@@ -162,18 +162,20 @@ public final class Node implements AutoCloseable {
     private void loaded(StartUp.Result result) {
         switch (result) {
             case StartUp.Result.Ready(Optional<SnapshotCut> cut, StoredTime time) -> {
-                parts.dataTime.loaded(time, cut.map(SnapshotCut::offset).orElse(0L));
+                parts.records.dataTime().loaded(time, cut.map(SnapshotCut::offset).orElse(0L));
                 // Truncated files have a new modification time, and no time of their own.
                 boolean blank = time.equals(StoredTime.UNKNOWN) && parts.keyspace.isEmpty();
-                compareWithLastRun(blank ? 0 : parts.dataTime.age().timeMs(), cut);
+                compareWithLastRun(blank ? 0 : parts.records.dataTime().age().timeMs(), cut);
                 joinInBackground(cut);
             }
             case StartUp.Result.Damaged(String reason) when parts.clustered -> {
                 LOG.error(
                         "the files are damaged, so this node starts without data and needs a full sync from its shard reason=\"{}\"",
                         UserData.withoutKey(reason));
-                parts.dataTime.notLoaded();
-                parts.restartLosses.notLoaded(parts.knownCopies.backupsAndArchives());
+                parts.records.dataTime().notLoaded();
+                parts.records
+                        .restartLosses()
+                        .notLoaded(parts.records.knownCopies().backupsAndArchives());
                 joinInBackground(Optional.empty());
             }
             case StartUp.Result.Damaged(String reason) -> refuse(reason);
@@ -182,11 +184,13 @@ public final class Node implements AutoCloseable {
     }
 
     private void compareWithLastRun(long filesMs, Optional<SnapshotCut> cut) {
-        parts.restartLosses.loaded(
-                filesMs,
-                cut.map(end -> new LogPosition(end.id().hex(), end.offset())).orElse(null),
-                parts.keyspace.size(),
-                parts.knownCopies.backupsAndArchives());
+        parts.records
+                .restartLosses()
+                .loaded(
+                        filesMs,
+                        cut.map(end -> new LogPosition(end.id().hex(), end.offset())).orElse(null),
+                        parts.keyspace.size(),
+                        parts.records.knownCopies().backupsAndArchives());
     }
 
     private void joinInBackground(Optional<SnapshotCut> cut) {
@@ -342,7 +346,7 @@ public final class Node implements AutoCloseable {
                 parts.persistence::close,
                 parts.fileChecks::close,
                 parts.setAside::close,
-                () -> stateWritten.set(parts.stateFiles.close()),
+                () -> stateWritten.set(parts.records.close()),
                 () -> keepIncarnation.set(parts.incarnation.atShutdown()),
                 () -> written.set(parts.appendOnly.close()),
                 parts.replication::close);

@@ -3,7 +3,6 @@ package dev.dunlin.node.server;
 
 import dev.dunlin.base.feed.FeedStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.node.backup.LastFlush;
 import dev.dunlin.node.client.IdleClients;
 import dev.dunlin.node.client.SlowReaders;
 import dev.dunlin.node.cluster.ClusterMember;
@@ -33,8 +32,6 @@ final class NodeDuties {
         parts.keyspace.feed().onRefusal(() -> demotions.demoted(parts::offer));
         var idleClients = new IdleClients(parts.settings, parts.clients, parts.context.monitors());
         var slowReaders = new SlowReaders(parts.clients::all);
-        var lastFlush =
-                new LastFlush(parts.settings, parts.stateFiles, parts.observation.flushes());
         return new Duties()
                 .add("observation", this::observe)
                 .add("disk space", this::measureDisk)
@@ -48,8 +45,7 @@ final class NodeDuties {
                 .add("the size of commits", parts.commitBatcher::tick)
                 .add("reports to the cluster", parts.clusterOrders::report)
                 .add("the age of the data", this::observeDataAge)
-                .add("the last flush", lastFlush::tick)
-                .add("state files", () -> parts.stateFiles.tick(parts.loop.steadyMs()))
+                .add("state files", () -> parts.records.tick(parts.loop.steadyMs()))
                 .add("moves of keys", parts.migrator::tick)
                 .add("slot migrations", parts.slotMigrator::checkProgress)
                 .add("the change feed", parts.changeFeed::tick)
@@ -103,18 +99,25 @@ final class NodeDuties {
     private void observeDataAge() {
         ClusterMember member = parts.membership.member();
         if (member != null) {
-            parts.dataTime.observe(
-                    member.view(), member.status(), parts.loop.steadyMs(), parts.loop.unixMs());
-            parts.restartLosses.observe(
-                    member.view(),
-                    parts.dataTime.isCurrent(),
-                    parts.keyspace.feed().state().pairing(),
-                    parts.keyspace.size(),
-                    parts.appendOnly.isOn()
-                            ? parts.replication.log().effectsOffset()
-                            : parts.context.dirty(),
-                    parts.replication.lastWrite(),
-                    parts.loop.unixMs());
+            parts.records
+                    .dataTime()
+                    .observe(
+                            member.view(),
+                            member.status(),
+                            parts.loop.steadyMs(),
+                            parts.loop.unixMs());
+            parts.records
+                    .restartLosses()
+                    .observe(
+                            member.view(),
+                            parts.records.dataTime().isCurrent(),
+                            parts.keyspace.feed().state().pairing(),
+                            parts.keyspace.size(),
+                            parts.appendOnly.isOn()
+                                    ? parts.replication.log().effectsOffset()
+                                    : parts.context.dirty(),
+                            parts.replication.lastWrite(),
+                            parts.loop.unixMs());
         }
     }
 

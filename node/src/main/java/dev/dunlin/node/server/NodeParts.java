@@ -3,13 +3,8 @@ package dev.dunlin.node.server;
 
 import dev.dunlin.formats.memory.Shadow;
 import dev.dunlin.node.audit.AuditLog;
-import dev.dunlin.node.backup.DataTime;
 import dev.dunlin.node.backup.HeldSlots;
-import dev.dunlin.node.backup.KnownCopies;
-import dev.dunlin.node.backup.LastBackup;
-import dev.dunlin.node.backup.RecentLoads;
-import dev.dunlin.node.backup.RestartLosses;
-import dev.dunlin.node.backup.ServiceReports;
+import dev.dunlin.node.backup.NodeRecords;
 import dev.dunlin.node.backup.StateFiles;
 import dev.dunlin.node.client.BackPressure;
 import dev.dunlin.node.client.BusyClients;
@@ -111,13 +106,6 @@ final class NodeParts {
     final Settings settings;
     final ConfigurationStore storedConfiguration;
     final HeldSlots heldSlots;
-    final StateFiles stateFiles;
-    final LastBackup lastBackup;
-    final KnownCopies knownCopies;
-    final ServiceReports serviceReports;
-    final RecentLoads recentLoads;
-    final DataTime dataTime;
-    final RestartLosses restartLosses;
     final HotSettings hotSettings;
     final boolean clustered;
     final InstantSource wallClock;
@@ -166,6 +154,7 @@ final class NodeParts {
     final Defragmentation defragmentation;
 
     // Files
+    final NodeRecords records;
     final DiskBudget diskBudget;
     final LoadProgress loadProgress = new LoadProgress();
     private final SetAsideFiles setAsideFiles;
@@ -228,16 +217,11 @@ final class NodeParts {
         loop = new NodeLoop(group.next(), wallClock::millis);
         background = loop.newBackground();
         undo.add(this::endThreads);
-        stateFiles = new StateFiles(background, this::offer);
-        lastBackup = new LastBackup(settings, stateFiles);
-        knownCopies = new KnownCopies(settings, stateFiles, wallClock::millis);
-        recentLoads = new RecentLoads(settings, stateFiles);
-        serviceReports = new ServiceReports(settings, stateFiles, wallClock::millis);
-        dataTime = new DataTime(settings, stateFiles);
-        restartLosses = new RestartLosses(settings, stateFiles, wallClock::millis);
 
         clustered = settings.get(Directives.CLUSTER_ENABLED);
         observation = new Observation(transport.label(), loop.steadyMs(), random, heap);
+        var stateFiles = new StateFiles(background, this::offer);
+        records = new NodeRecords(settings, stateFiles, observation.flushes(), wallClock::millis);
         auditLog = AuditLog.open(settings, wallClock);
         undo.add(auditLog::close);
         keyspace = newKeyspace();
@@ -463,7 +447,7 @@ final class NodeParts {
     }
 
     private long dataMsToStore(long unixMs) {
-        return clustered ? dataTime.toStore(replication.log().offset(), unixMs) : -1;
+        return clustered ? records.dataTime().toStore(replication.log().offset(), unixMs) : -1;
     }
 
     private SetAsideHost newSetAsideHost() {
@@ -472,7 +456,7 @@ final class NodeParts {
                 () -> clusterOrders,
                 () -> replication,
                 context,
-                dataTime,
+                records.dataTime(),
                 wallClock);
     }
 
@@ -603,7 +587,7 @@ final class NodeParts {
                 slotMigrator,
                 changeFeed,
                 new FileRepair(loadProgress.files(), refuse),
-                dataTime,
+                records.dataTime(),
                 () -> replies.needLease(),
                 dataSet::flush,
                 retries,

@@ -2,13 +2,8 @@
 package dev.dunlin.node.server;
 
 import dev.dunlin.node.audit.AuditLog;
-import dev.dunlin.node.backup.DataTime;
 import dev.dunlin.node.backup.HeldSlots;
-import dev.dunlin.node.backup.KnownCopies;
-import dev.dunlin.node.backup.LastBackup;
-import dev.dunlin.node.backup.RecentLoads;
-import dev.dunlin.node.backup.RestartLosses;
-import dev.dunlin.node.backup.ServiceReports;
+import dev.dunlin.node.backup.NodeRecords;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandTable;
@@ -261,23 +256,8 @@ final class WiredServices implements NodeServices {
     }
 
     @Override
-    public LastBackup lastBackup() {
-        return parts.lastBackup;
-    }
-
-    @Override
-    public KnownCopies knownCopies() {
-        return parts.knownCopies;
-    }
-
-    @Override
-    public RecentLoads recentLoads() {
-        return parts.recentLoads;
-    }
-
-    @Override
-    public ServiceReports serviceReports() {
-        return parts.serviceReports;
+    public NodeRecords records() {
+        return parts.records;
     }
 
     @Override
@@ -288,16 +268,6 @@ final class WiredServices implements NodeServices {
     @Override
     public Network network() {
         return parts.network;
-    }
-
-    @Override
-    public DataTime dataTime() {
-        return parts.dataTime;
-    }
-
-    @Override
-    public RestartLosses restartLosses() {
-        return parts.restartLosses;
     }
 
     @Override

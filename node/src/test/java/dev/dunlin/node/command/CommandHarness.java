@@ -4,13 +4,8 @@ package dev.dunlin.node.command;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.node.audit.AuditLog;
-import dev.dunlin.node.backup.DataTime;
 import dev.dunlin.node.backup.HeldSlots;
-import dev.dunlin.node.backup.KnownCopies;
-import dev.dunlin.node.backup.LastBackup;
-import dev.dunlin.node.backup.RecentLoads;
-import dev.dunlin.node.backup.RestartLosses;
-import dev.dunlin.node.backup.ServiceReports;
+import dev.dunlin.node.backup.NodeRecords;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.link.ClientLink;
@@ -236,17 +231,7 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     }
 
     @Override
-    public KnownCopies knownCopies() {
-        throw new UnsupportedOperationException("a harness has no files");
-    }
-
-    @Override
-    public RecentLoads recentLoads() {
-        throw new UnsupportedOperationException("a harness has no files");
-    }
-
-    @Override
-    public ServiceReports serviceReports() {
+    public NodeRecords records() {
         throw new UnsupportedOperationException("a harness has no files");
     }
 
@@ -258,21 +243,6 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     @Override
     public Network network() {
         throw new UnsupportedOperationException("a harness has no sockets");
-    }
-
-    @Override
-    public DataTime dataTime() {
-        throw new UnsupportedOperationException("a harness has no files");
-    }
-
-    @Override
-    public RestartLosses restartLosses() {
-        throw new UnsupportedOperationException("a harness has no files");
-    }
-
-    @Override
-    public LastBackup lastBackup() {
-        throw new UnsupportedOperationException("a harness has no files");
     }
 
     @Override

@@ -54,7 +54,10 @@ final class BackupCommands {
     static void restored(CommandContext ctx, Args args, ReplyWriter reply) {
         long keptKeys = args.longAt(5);
         CommandException.check(keptKeys >= 0, RespError.SYNTAX);
-        ctx.services().restartLosses().restored(slots(args, 3), positive(args, 4), keptKeys);
+        ctx.services()
+                .records()
+                .restartLosses()
+                .restored(slots(args, 3), positive(args, 4), keptKeys);
         reply.ok();
     }
 
@@ -67,7 +70,7 @@ final class BackupCommands {
                         ctx.unixMs(),
                         new String(user, StandardCharsets.UTF_8),
                         ctx.client().link().peerAddress());
-        ctx.services().recentLoads().add(load);
+        ctx.services().records().recentLoads().add(load);
         reply.ok();
     }
 
@@ -115,15 +118,18 @@ final class BackupCommands {
     static void report(CommandContext ctx, Args args, ReplyWriter reply) {
         ClusterCommands.member(ctx);
         if (args.is(1, BackupStatus.MADE_OPTION)) {
-            ctx.services().lastBackup().made(positive(args, 2), args.text(4));
-            ctx.services().restartLosses().backupMade();
+            ctx.services().records().lastBackup().made(positive(args, 2), args.text(4));
+            ctx.services().records().restartLosses().backupMade();
         } else if (args.is(1, KnownCopy.OPTION)) {
-            ctx.services().knownCopies().add(storedCopy(args));
+            ctx.services().records().knownCopies().add(storedCopy(args));
         } else if (args.is(1, ServiceReport.OPTION)) {
             CommandException.check(args.bytes(2) <= ServiceReport.TEXT_BYTES_MAX, RespError.SYNTAX);
-            ctx.services().serviceReports().add(FeedCommands.parsed(args, 2, ServiceReport::parse));
+            ctx.services()
+                    .records()
+                    .serviceReports()
+                    .add(FeedCommands.parsed(args, 2, ServiceReport::parse));
         } else {
-            ctx.services().lastBackup().failed(positive(args, 2));
+            ctx.services().records().lastBackup().failed(positive(args, 2));
         }
         reply.ok();
     }
@@ -140,12 +146,7 @@ final class BackupCommands {
 
     /// Forgets what was true of the cluster that this node has left.
     static void forget(CommandContext ctx) {
-        ctx.services().lastBackup().forget();
-        ctx.services().observation().flushes().lastOfKeys("");
-        ctx.services().knownCopies().forget();
-        ctx.services().restartLosses().forget();
-        ctx.services().serviceReports().forget();
-        ctx.services().recentLoads().forget();
+        ctx.services().records().forgetCluster();
         store(ctx, HoldState.NONE);
     }
 

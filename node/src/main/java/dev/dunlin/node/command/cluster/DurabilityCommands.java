@@ -55,7 +55,7 @@ final class DurabilityCommands {
         } else if (args.count() == 4 && args.is(2, LoadReport.OPTION)) {
             BackupCommands.reportLoad(ctx, args, reply);
         } else if (args.count() == 3 && args.is(2, "accept-restart-loss")) {
-            ctx.services().restartLosses().accept();
+            ctx.services().records().restartLosses().accept();
             reply.ok();
         } else if (args.count() == 4 && args.is(2, "declare-lost")) {
             declareLost(ctx, args.text(3), reply);
@@ -71,9 +71,9 @@ final class DurabilityCommands {
         NodeId lost = NodeId.parse(id);
         NodeView node = lost == null ? null : before.node(lost);
         if (result instanceof CommandResult.Ok && node != null) {
-            ctx.services().knownCopies().declaredLost(node, before);
+            ctx.services().records().knownCopies().declaredLost(node, before);
             if (!node.slots().isEmpty()) {
-                ctx.services().restartLosses().primaryLost();
+                ctx.services().records().restartLosses().primaryLost();
             }
         }
         ClusterCommands.reply(result, reply);

@@ -37,14 +37,17 @@ public final class ClusterSection {
         FeedStatus feed = feed(ctx);
         services.stats().leaseWaits.writeInfo(text, ctx.steadyMs());
         node(text, ctx);
-        services.lastBackup().writeInfo(text, services.settings());
+        services.records().lastBackup().writeInfo(text, services.settings());
         services.heldSlots().writeInfo(text);
-        services.dataTime().writeInfo(text);
+        services.records().dataTime().writeInfo(text);
         text.field(DataLineage.FIELD, lineage(ctx).encode())
-                .fields(member == null ? Map.of() : services.knownCopies().fields(member.view()))
-                .fields(services.restartLosses().fields())
+                .fields(
+                        member == null
+                                ? Map.of()
+                                : services.records().knownCopies().fields(member.view()))
+                .fields(services.records().restartLosses().fields())
                 .fields(serviceReports(services, feed).fields())
-                .fields(services.recentLoads().fields())
+                .fields(services.records().recentLoads().fields())
                 .fields(feed.fields())
                 .fields(services.storedConfiguration().directiveSources())
                 .fields(services.observation().promotions().fields(ctx.steadyMs()))
@@ -104,6 +107,6 @@ public final class ClusterSection {
         ClusterMember member = services.cluster();
         boolean owner = member != null && !member.view().me().slots().isEmpty();
         int readers = services.replication().asPrimary().acks().followers();
-        return services.serviceReports().facts(feed, owner, readers);
+        return services.records().serviceReports().facts(feed, owner, readers);
     }
 }
