@@ -18,7 +18,7 @@ import dev.dunlin.node.process.Daemon;
 import dev.dunlin.node.process.OomScore;
 import dev.dunlin.node.process.PidFile;
 import dev.dunlin.node.process.ProcessLog;
-import dev.dunlin.node.process.SharedSettings;
+import dev.dunlin.node.process.ProcessSettings;
 import dev.dunlin.node.process.Signals;
 import dev.dunlin.node.process.Supervisor;
 import dev.dunlin.node.server.Node;
@@ -47,7 +47,7 @@ final class NodeProcess {
     private final Supervisor supervisor;
     private final WarmUp warmUp;
     private final OomScore oomScore;
-    private final SharedSettings shared;
+    private final ProcessSettings shared;
     private final List<Follower> followers = new ArrayList<>();
     private final IgnoredDirectives ignored = new IgnoredDirectives();
     private final CompletableFuture<List<Node>> started = new CompletableFuture<>();
@@ -62,7 +62,7 @@ final class NodeProcess {
         warmUp = new WarmUp(settings, System.getenv());
         supervisor = new Supervisor(settings);
         oomScore = new OomScore(settings, ofNodes.size());
-        shared = new SharedSettings(settings, this::obey);
+        shared = new ProcessSettings(settings, this::obey);
     }
 
     /// {@return the exit status: 0 after a signal or SHUTDOWN, 1 when a node had to stop by itself}
@@ -96,7 +96,7 @@ final class NodeProcess {
 
     private Node start(Settings own) throws IOException, NodesConfException {
         ignored.watch(own);
-        SharedSettings.Member member = shared.join(own);
+        ProcessSettings.Member member = shared.join(own);
         int port = NetworkDirectives.mainPort(own);
         Node node =
                 Node.start(
@@ -133,13 +133,13 @@ final class NodeProcess {
     /// Connects a node to the process-wide state. On the node's loop.
     private final class Follower implements Runnable {
         private final Node node;
-        private final SharedSettings.Member member;
+        private final ProcessSettings.Member member;
         private boolean primary = true;
         private final ActivityRules activityRules = new ActivityRules();
         private volatile Activity activity = Activity.LOADING;
         private volatile boolean lossless;
 
-        Follower(Node node, SharedSettings.Member member) {
+        Follower(Node node, ProcessSettings.Member member) {
             this.node = node;
             this.member = member;
         }

@@ -333,7 +333,7 @@ class ArchitectureTest {
                     "pressure.Demand",
                     "pressure.MemoryQueue",
                     "pressure.Overtakers",
-                    "pressure.Place",
+                    "pressure.QueuePlace",
                     "pressure.ReplySizes",
                     "pressure.RequestRoom",
                     "pressure.UnfinishedInput",

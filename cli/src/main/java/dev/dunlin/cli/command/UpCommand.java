@@ -25,8 +25,8 @@ import dev.dunlin.cli.command.session.WorkflowWatcher;
 import dev.dunlin.cli.command.view.StatusView;
 import dev.dunlin.cli.local.ClusterDirectory;
 import dev.dunlin.cli.local.ClusterSecrets;
-import dev.dunlin.cli.local.ClusterState;
 import dev.dunlin.cli.local.LocalCluster;
+import dev.dunlin.cli.local.LocalState;
 import dev.dunlin.cli.local.WaitNotes;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.Words;
@@ -158,7 +158,7 @@ final class UpCommand implements Callable<Integer> {
             var known = directory.load();
             known.ifPresent(state -> session.requireOurs(common, state));
             known.ifPresent(state -> requireSame(existing, state));
-            ClusterState state = known.orElseGet(this::fresh);
+            LocalState state = known.orElseGet(this::fresh);
             state = directives.applyTo(state, LocalCluster.hasRunningNode(directory, state));
             NodeLogin login = password.login(session.terminal(), session.environment(), null);
             var secrets = new ClusterSecrets(directory);
@@ -228,7 +228,7 @@ final class UpCommand implements Callable<Integer> {
     }
 
     /// {@return whether nodes refuse the control plane, which was started without their password}
-    private static boolean wantsPassword(ClusterState state) {
+    private static boolean wantsPassword(LocalState state) {
         try (Connection connection =
                 Connection.toServer("127.0.0.1:" + state.controlPort(), ClientCredentials.NONE)) {
             var _ =
@@ -240,7 +240,7 @@ final class UpCommand implements Callable<Integer> {
         }
     }
 
-    private ClusterState fresh() {
+    private LocalState fresh() {
         int base = portBase == null ? PORT_BASE : portBase;
         int shardCount = shards == null ? SHARDS : shards;
         int usualReplicas = shardCount == 1 ? REPLICAS_OF_ONE_SHARD : REPLICAS;
@@ -248,7 +248,7 @@ final class UpCommand implements Callable<Integer> {
         if (shardCount == 1) {
             requireEnoughNodes(replicaCount);
         }
-        ClusterState state =
+        LocalState state =
                 LocalCluster.plan(
                                 shardCount,
                                 replicaCount,
@@ -279,7 +279,7 @@ final class UpCommand implements Callable<Integer> {
     }
 
     /// Options of `up` never change an existing cluster, so they have to agree with it.
-    private void requireSame(Path directory, ClusterState state) {
+    private void requireSame(Path directory, LocalState state) {
         requireSame(directory, "--shards", shards, state.shards(), clusterctl("add-node"));
         requireSame(
                 directory,
@@ -312,7 +312,7 @@ final class UpCommand implements Callable<Integer> {
 
     /// Joins the nodes into one cluster. If an earlier run was interrupted while doing so, waits
     /// for its workflow. A workflow that has failed, because a node was down, is retried.
-    private void create(Connection connection, ClusterState state) {
+    private void create(Connection connection, LocalState state) {
         Workflow unfinished =
                 connection
                         .call(c -> c.workflows().list(ListWorkflowsRequest.getDefaultInstance()))
@@ -336,7 +336,7 @@ final class UpCommand implements Callable<Integer> {
         WorkflowWatcher.requireSuccess(ended);
     }
 
-    private Workflow start(Connection connection, ClusterState state) {
+    private Workflow start(Connection connection, LocalState state) {
         var addresses = state.nodePorts().stream().map(port -> "127.0.0.1:" + port).toList();
         var request =
                 CreateClusterRequest.newBuilder()
@@ -465,7 +465,7 @@ final class UpCommand implements Callable<Integer> {
 
     private void report(
             ClusterDirectory directory,
-            ClusterState state,
+            LocalState state,
             ClusterStatus status,
             Optional<String> console) {
         int port = state.nodePorts().getFirst();

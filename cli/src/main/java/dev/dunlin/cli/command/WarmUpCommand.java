@@ -6,7 +6,7 @@ import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.base.Terminal;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.local.ClusterDirectory;
-import dev.dunlin.cli.local.ClusterState;
+import dev.dunlin.cli.local.LocalState;
 import dev.dunlin.cli.local.ManagedProcess;
 import dev.dunlin.controlplane.v1.ClusterServiceGrpc;
 import dev.dunlin.controlplane.v1.ClusterStatus;
@@ -59,8 +59,8 @@ final class WarmUpCommand implements Callable<Integer> {
                             "controlplane", ManagedProcess.Kind.CONTROL_PLANE, port, 1, 0, 0, 0);
             new ClusterDirectory(directory)
                     .save(
-                            new ClusterState(
-                                    ClusterState.VERSION,
+                            new LocalState(
+                                    LocalState.VERSION,
                                     0,
                                     0,
                                     0,

@@ -2,7 +2,7 @@
 package dev.dunlin.cli.data;
 
 import dev.dunlin.backup.ClusterTag;
-import dev.dunlin.backup.RestartLosses;
+import dev.dunlin.backup.ReportedLosses;
 import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.load.ChosenSlots;
 import dev.dunlin.backup.load.LoadCounts;
@@ -38,7 +38,7 @@ public record LoadSource(Kind kind, String name, ClusterTag cluster, Optional<In
     public void reportLoaded(
             Servers target, ChosenSlots slots, LoadCounts counts, Progress progress) {
         time.ifPresent(until ->
-                new RestartLosses(target)
+                new ReportedLosses(target)
                         .restored(cluster, slots, until, counts.kept().sum(), progress));
     }
 

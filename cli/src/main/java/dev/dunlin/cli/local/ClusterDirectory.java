@@ -59,14 +59,14 @@ public final class ClusterDirectory {
     }
 
     /// {@return the state, empty when there is no cluster here}
-    public Optional<ClusterState> load() {
+    public Optional<LocalState> load() {
         Path file = path.resolve(STATE_FILE);
         if (!Files.exists(file)) {
             return Optional.empty();
         }
         try {
-            var state = mapper.readValue(file.toFile(), ClusterState.class);
-            if (state.version() != ClusterState.VERSION) {
+            var state = mapper.readValue(file.toFile(), LocalState.class);
+            if (state.version() != LocalState.VERSION) {
                 throw new CliException(
                         ExitCode.PRECONDITION,
                         file + " was written by another version of clusterctl",
@@ -101,7 +101,7 @@ public final class ClusterDirectory {
     }
 
     /// Writes the state; a crash leaves the old one or the new one.
-    public void save(ClusterState state) {
+    public void save(LocalState state) {
         try {
             Files.createDirectories(path);
             AtomicFile.rewrite(

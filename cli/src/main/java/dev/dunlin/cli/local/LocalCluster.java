@@ -86,7 +86,7 @@ public final class LocalCluster {
     /// {@return the state of a cluster that is yet to be started}
     ///
     /// Throws [CliException] when the numbers make no sense.
-    public static ClusterState plan(
+    public static LocalState plan(
             int shards,
             int replicas,
             int portBase,
@@ -129,8 +129,8 @@ public final class LocalCluster {
         processes.add(
                 new ManagedProcess(
                         CONTROL_PLANE, ManagedProcess.Kind.CONTROL_PLANE, controlPort, 1, 0, 0, 0));
-        return new ClusterState(
-                ClusterState.VERSION,
+        return new LocalState(
+                LocalState.VERSION,
                 shards,
                 replicas,
                 portBase,
@@ -158,11 +158,11 @@ public final class LocalCluster {
     /// {@return the state with all processes running}
     ///
     /// If a process does not come up, those that this call started are asked to stop.
-    public ClusterState start(ClusterState state) {
+    public LocalState start(LocalState state) {
         awaitKilledNodes(state);
         requirePortsFree(state);
         var started = new ArrayList<ManagedProcess>();
-        ClusterState current = state;
+        LocalState current = state;
         try {
             // The first node alone: if its launcher has to build something, it does so once.
             boolean first = true;
@@ -203,7 +203,7 @@ public final class LocalCluster {
 
     /// A node that was just killed takes a moment to end, and the kernel closes its ports later
     /// still.
-    private void awaitKilledNodes(ClusterState state) {
+    private void awaitKilledNodes(LocalState state) {
         long deadlineNs = System.nanoTime() + KILL_TIMEOUT.toNanos();
         for (ManagedProcess process : state.nodeProcesses()) {
             while (process.pid() != 0 && isEnding(process) && System.nanoTime() < deadlineNs) {
@@ -219,7 +219,7 @@ public final class LocalCluster {
                         .isEmpty();
     }
 
-    private void requirePortsFree(ClusterState state) {
+    private void requirePortsFree(LocalState state) {
         var wanted = new ArrayList<Integer>();
         for (ManagedProcess process : state.processes()) {
             if (!processes.isRunning(process)) {
@@ -238,13 +238,13 @@ public final class LocalCluster {
     }
 
     /// {@return the ports that the node at `port` listens on besides that one}
-    private static List<Integer> furtherPorts(ClusterState state, int port) {
+    private static List<Integer> furtherPorts(LocalState state, int port) {
         var ports = new ArrayList<>(List.of(port + Ports.BUS_OFFSET));
         ports.addAll(OneShardDirectives.ports(state, port).values());
         return ports;
     }
 
-    private CliException portsTaken(ClusterState state, List<Integer> taken) {
+    private CliException portsTaken(LocalState state, List<Integer> taken) {
         if (taken.stream().noneMatch(Ports::accepts)) {
             return new CliException(
                     ExitCode.PRECONDITION,
@@ -280,7 +280,7 @@ public final class LocalCluster {
                         : Advice.of(otherPorts.asTyped(), " (or stop that program: " + list + ")"));
     }
 
-    private ManagedProcess startNode(ClusterState state, ManagedProcess process) {
+    private ManagedProcess startNode(LocalState state, ManagedProcess process) {
         Path data = directory.path().resolve(process.name());
         var command =
                 new ArrayList<>(
@@ -295,7 +295,7 @@ public final class LocalCluster {
         return processes.start(process, command, log(process), Map.of(LocalNode.VARIABLE, "1"));
     }
 
-    private ManagedProcess startControlPlane(ClusterState state, ManagedProcess process) {
+    private ManagedProcess startControlPlane(LocalState state, ManagedProcess process) {
         Path data = directory.path().resolve(CONTROL_PLANE);
         var seeds = state.nodePorts().stream().map(port -> "127.0.0.1:" + port).toList();
         var command = new ArrayList<String>();
@@ -386,7 +386,7 @@ public final class LocalCluster {
     }
 
     /// Restarts the control plane. It resumes its running workflows.
-    public ClusterState restartControlPlane(ClusterState state) {
+    public LocalState restartControlPlane(LocalState state) {
         var control =
                 state.processes().stream()
                         .filter(p -> p.kind() == ManagedProcess.Kind.CONTROL_PLANE)
@@ -397,7 +397,7 @@ public final class LocalCluster {
     }
 
     /// Records that the nodes have become one cluster.
-    public ClusterState created(ClusterState state) {
+    public LocalState created(LocalState state) {
         var created = state.withCreated();
         directory.save(created);
         return created;
@@ -428,7 +428,7 @@ public final class LocalCluster {
     }
 
     /// Stops every process that was started for this cluster.
-    public Stopped stop(ClusterState state, StopMode mode) {
+    public Stopped stop(LocalState state, StopMode mode) {
         var running = state.processes().stream().filter(processes::isRunning).toList();
         // The control plane first, so that it does not see its nodes die one by one.
         var control =
@@ -480,7 +480,7 @@ public final class LocalCluster {
     }
 
     /// {@return whether a node of the cluster in this directory runs}
-    public static boolean hasRunningNode(ClusterDirectory directory, ClusterState state) {
+    public static boolean hasRunningNode(ClusterDirectory directory, LocalState state) {
         return state.nodeProcesses().stream().anyMatch(new Processes(directory.path())::isRunning);
     }
 
@@ -490,12 +490,12 @@ public final class LocalCluster {
     }
 
     /// Starts more nodes on the next free ports. {@return their processes} If one does not start, all are removed again.
-    public List<ManagedProcess> addNodes(ClusterState state, int count) {
+    public List<ManagedProcess> addNodes(LocalState state, int count) {
         if (state.nodePorts().size() + count > NODES_MAX) {
             throw usage("a local cluster has at most " + NODES_MAX + " nodes");
         }
         var added = new ArrayList<ManagedProcess>();
-        ClusterState current = state;
+        LocalState current = state;
         try {
             while (added.size() < count) {
                 added.add(startNode(current, node(nextFreePort(current), 1)));
@@ -516,7 +516,7 @@ public final class LocalCluster {
     }
 
     /// Stops the process of one node, lets it save, and starts it again. It is never killed.
-    public void restartNode(ClusterState state, ManagedProcess process) {
+    public void restartNode(LocalState state, ManagedProcess process) {
         processes.terminate(List.of(process));
         if (!awaitEnd(List.of(process), LOAD_TIMEOUT).isEmpty()) {
             throw new CliException(
@@ -531,7 +531,7 @@ public final class LocalCluster {
         awaitNode(running);
     }
 
-    private static int nextFreePort(ClusterState state) {
+    private static int nextFreePort(LocalState state) {
         int port =
                 state.nodePorts().stream()
                                 .mapToInt(Integer::intValue)

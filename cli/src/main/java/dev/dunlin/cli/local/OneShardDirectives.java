@@ -36,7 +36,7 @@ final class OneShardDirectives {
     }
 
     /// {@return all stored directives, with the ports of the node at `port`}
-    static Map<String, String> ofNode(ClusterState state, int port) {
+    static Map<String, String> ofNode(LocalState state, int port) {
         var directives = new TreeMap<>(state.directives());
         // Nodes of an earlier release refuse the directive, also with the value 0.
         directives.remove(STANDALONE_PORT);
@@ -45,7 +45,7 @@ final class OneShardDirectives {
     }
 
     /// {@return the further ports of the node at `port`, by directive}
-    static Map<String, Integer> ports(ClusterState state, int port) {
+    static Map<String, Integer> ports(LocalState state, int port) {
         var ports = new TreeMap<String, Integer>();
         for (String name : PORTS) {
             String first = state.directives().getOrDefault(name, "0");

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 class OneShardDirectivesTest {
     private static Map<String, String> ofSecondNode(Map<String, String> stored) {
         var state =
-                new ClusterState(
-                        ClusterState.VERSION,
+                new LocalState(
+                        LocalState.VERSION,
                         1,
                         2,
                         7001,

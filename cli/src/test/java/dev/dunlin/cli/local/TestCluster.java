@@ -76,7 +76,7 @@ final class TestCluster implements AutoCloseable {
         return result;
     }
 
-    ClusterState state() {
+    LocalState state() {
         return new ClusterDirectory(directory).load().orElseThrow();
     }
 

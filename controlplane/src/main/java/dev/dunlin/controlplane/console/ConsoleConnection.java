@@ -26,7 +26,7 @@ final class ConsoleConnection extends SimpleChannelInboundHandler<FullHttpReques
 
     private final RequestRules rules;
     private final JsonGateway gateway;
-    private @Nullable JsonCall<?, ?> call;
+    private @Nullable GatewayCall<?, ?> call;
     private int idlePeriods;
 
     ConsoleConnection(RequestRules rules, JsonGateway gateway) {

@@ -49,7 +49,7 @@ public final class JsonGateway {
     }
 
     /// {@return the call, which has started; null if there is no such method}
-    @Nullable JsonCall<?, ?> start(String path, FullHttpRequest request, Channel channel) {
+    @Nullable GatewayCall<?, ?> start(String path, FullHttpRequest request, Channel channel) {
         ServerMethodDefinition<?, ?> method = methods.get(path);
         if (method == null) {
             return null;
@@ -63,7 +63,7 @@ public final class JsonGateway {
                         ? new ServerStreamTracer() {}
                         : metrics.newServerStreamTracer(
                                 method.getMethodDescriptor().getFullMethodName(), headers);
-        var call = new JsonCall<>(method, channel, executor, tracer);
+        var call = new GatewayCall<>(method, channel, executor, tracer);
         call.start(headers, request.content().toString(UTF_8));
         return call;
     }

@@ -9,8 +9,8 @@ import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.base.discovery.Candidate;
-import dev.dunlin.base.discovery.NodeView;
 import dev.dunlin.base.discovery.SearchRules;
+import dev.dunlin.base.discovery.ServerView;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot.Report;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
@@ -81,10 +81,10 @@ public final class ClusterReader {
         private @Nullable NodeException failure;
 
         @Override
-        public Optional<NodeView> ask(HostPort address) {
+        public Optional<ServerView> ask(HostPort address) {
             try {
                 return Optional.of(
-                        new NodeView(
+                        new ServerView(
                                 address,
                                 client.clusterNodes(address),
                                 client.clusterInfo(address)));
@@ -96,33 +96,33 @@ public final class ClusterReader {
         }
 
         @Override
-        public List<NodeView> askPeers(
-                NodeView node, List<HostPort> peers, SearchRules.Enough enough) {
+        public List<ServerView> askPeers(
+                ServerView node, List<HostPort> peers, SearchRules.Enough enough) {
             Map<HostPort, Report> reports = reportsOf(node);
-            var views = new ArrayList<NodeView>();
+            var views = new ArrayList<ServerView>();
             for (HostPort peer : peers) {
                 if (reports.get(peer) instanceof Report.Answered answer) {
-                    views.add(new NodeView(peer, answer.view(), answer.clusterInfo()));
+                    views.add(new ServerView(peer, answer.view(), answer.clusterInfo()));
                 }
             }
             return views;
         }
 
-        private Map<HostPort, Report> reportsOf(NodeView node) {
+        private Map<HostPort, Report> reportsOf(ServerView node) {
             return rounds.computeIfAbsent(node.address(), seed -> askMembers(node.nodes(), seed));
         }
 
-        ClusterSnapshot snapshotFrom(NodeView node) {
+        ClusterSnapshot snapshotFrom(ServerView node) {
             Map<HostPort, Report> ofMembers = OtherClusters.silenced(node.nodes(), reportsOf(node));
             return new ClusterSnapshot(join(node.nodes(), ofMembers), ofMembers);
         }
 
         /// @param passedOver the nodes that have answered
-        NodeException failure(List<NodeView> passedOver) {
+        NodeException failure(List<ServerView> passedOver) {
             if (failure != null) {
                 return failure;
             }
-            NodeView other = passedOver.getFirst();
+            ServerView other = passedOver.getFirst();
             return new NodeException(
                     other.address(),
                     Reason.UNREACHABLE,
@@ -212,7 +212,7 @@ public final class ClusterReader {
             Map<String, String> clusterInfo = client.clusterInfo(node);
             // Until it has heard of its loss, it is no different from a node that is down.
             boolean undecided =
-                    !NodeView.isDeclaredLost(clusterInfo)
+                    !ServerView.isDeclaredLost(clusterInfo)
                             && Info.number(clusterInfo, "cluster_known_nodes", 1) > 1;
             if (undecided) {
                 return Optional.empty();
@@ -220,7 +220,7 @@ public final class ClusterReader {
             Map<String, String> info = client.info(node);
             return Optional.of(
                     new FormerMember(
-                            NodeView.isDeclaredLost(clusterInfo),
+                            ServerView.isDeclaredLost(clusterInfo),
                             UnreadableFields.without(info, UnreadableFields.of(info))));
         } catch (NodeException _) {
             // The inventory lists it as unreachable.
@@ -275,7 +275,7 @@ public final class ClusterReader {
             }
             Map<String, String> info = client.info(address);
             Map<String, String> clusterInfo = client.clusterInfo(address);
-            if (NodeView.isDeclaredLost(clusterInfo)) {
+            if (ServerView.isDeclaredLost(clusterInfo)) {
                 return new Report.Silent(
                         new NodeException(address, Reason.UNREACHABLE, DECLARED_LOST));
             }

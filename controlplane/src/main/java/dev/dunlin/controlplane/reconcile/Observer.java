@@ -7,7 +7,7 @@ import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
-import dev.dunlin.base.discovery.NodeView;
+import dev.dunlin.base.discovery.ServerView;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot.Report;
 import dev.dunlin.controlplane.nodeclient.DirectiveSource;
@@ -131,7 +131,7 @@ final class Observer {
     private NodeObservation outsideSnapshot(
             HostPort place, NodeObservation.UnknownNode unknown, boolean isMember) {
         try {
-            if (NodeView.isDeclaredLost(client.clusterInfo(place))) {
+            if (ServerView.isDeclaredLost(client.clusterInfo(place))) {
                 return new NodeObservation.Lost(RecoveryRules.obstacleToReset(client.info(place)));
             }
             if (isMember) {

@@ -13,7 +13,7 @@ import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.Holds;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
-import dev.dunlin.controlplane.workflow.migration.MigrationTarget;
+import dev.dunlin.controlplane.workflow.migration.TargetShard;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import dev.dunlin.controlplane.workflow.plan.Step;
@@ -48,7 +48,7 @@ final class PlanCheck {
     /// and be elected (ADR 21).
     void requireReplicasInSync() throws NodeException {
         for (NodeId id : targets()) {
-            MigrationTarget target = target(id);
+            TargetShard target = target(id);
             for (var replica : snapshot.topology().replicasOf(id)) {
                 if (!replica.isUsable() && !target.lossless()) {
                     throw new NodeException(
@@ -73,7 +73,7 @@ final class PlanCheck {
         }
         var warnings = new ArrayList<String>();
         for (NodeId id : targets()) {
-            MigrationTarget target = target(id);
+            TargetShard target = target(id);
             NodeMemory memory = NodeMemory.of(info(target.primary()));
             if (!target.demand(memory, incomingBytesMax(id)).isTight() || incomingBytes(id) == 0) {
                 continue;
@@ -190,15 +190,14 @@ final class PlanCheck {
         }
         long bytes = 0;
         for (Step.MigrateSlots move : movesTo(id)) {
-            bytes +=
-                    MigrationTarget.measure(client, address(move.source().primary()), move.slots());
+            bytes += TargetShard.measure(client, address(move.source().primary()), move.slots());
         }
         incomingBytes.put(id, bytes);
         return bytes;
     }
 
-    private MigrationTarget target(NodeId id) throws NodeException {
-        return MigrationTarget.of(snapshot, id, address(id));
+    private TargetShard target(NodeId id) throws NodeException {
+        return TargetShard.of(snapshot, id, address(id));
     }
 
     /// The node is a member, or joins in this plan.

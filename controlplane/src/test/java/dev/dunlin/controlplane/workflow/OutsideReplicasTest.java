@@ -3,7 +3,7 @@ package dev.dunlin.controlplane.workflow;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dunlin.controlplane.workflow.migration.MigrationTarget;
+import dev.dunlin.controlplane.workflow.migration.TargetShard;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,9 +14,9 @@ class OutsideReplicasTest {
     void givenOnlyAToolAndAnOutsiderAreInSync_whenTheTargetOfAMigrationIsChecked_thenItIsRefused()
             throws Exception {
         var target =
-                new MigrationTarget(
+                new TargetShard(
                         WorkflowFaultTest.at(7001),
-                        List.of(new MigrationTarget.Replica("127.0.0.1:7004", 0, true)),
+                        List.of(new TargetShard.Replica("127.0.0.1:7004", 0, true)),
                         false);
         var info =
                 new HashMap<>(

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class Rights {
     private static final String SANITIZE = "sanitize-payload";
 
-    private final Passwords passwords;
+    private final PasswordHashes passwords;
 
     /// The first has the rules that are not in parentheses.
     private final List<Selector> selectors = new ArrayList<>();
@@ -27,7 +27,7 @@ public final class Rights {
     ///
     /// @param allChannels whether a selector begins with all channels (`acl-pubsub-default`)
     Rights(boolean allChannels) {
-        passwords = new Passwords();
+        passwords = new PasswordHashes();
         selectors.add(new Selector(allChannels));
     }
 

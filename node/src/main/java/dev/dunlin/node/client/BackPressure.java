@@ -7,7 +7,7 @@ import dev.dunlin.node.pressure.Blocked;
 import dev.dunlin.node.pressure.DisconnectRules;
 import dev.dunlin.node.pressure.Holder;
 import dev.dunlin.node.pressure.MemoryQueue;
-import dev.dunlin.node.pressure.Place;
+import dev.dunlin.node.pressure.QueuePlace;
 import java.util.concurrent.TimeUnit;
 
 /// Serves the [MemoryQueue] soon after memory has become free, and at each tick.
@@ -33,7 +33,7 @@ public final class BackPressure {
         this.queue = new MemoryQueue(memory, this::serveSoon);
     }
 
-    Place join(Holder holder) {
+    QueuePlace join(Holder holder) {
         return queue.join(holder);
     }
 

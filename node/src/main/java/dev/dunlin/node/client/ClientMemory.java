@@ -15,8 +15,8 @@ import dev.dunlin.node.loop.BufferMemory;
 import dev.dunlin.node.memory.MemoryAccount;
 import dev.dunlin.node.pressure.DisconnectRules;
 import dev.dunlin.node.pressure.Meter;
-import dev.dunlin.node.pressure.Place;
 import dev.dunlin.node.pressure.PressureRules;
+import dev.dunlin.node.pressure.QueuePlace;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -203,8 +203,8 @@ public final class ClientMemory implements Meter {
     }
 
     @Override
-    public Collection<Place> places() {
-        List<Place> places = new ArrayList<>(registry.count());
+    public Collection<QueuePlace> places() {
+        List<QueuePlace> places = new ArrayList<>(registry.count());
         for (Client client : registry.all()) {
             if (counts(client) && client.link() instanceof ClientConnection connection) {
                 places.add(connection.room().place());

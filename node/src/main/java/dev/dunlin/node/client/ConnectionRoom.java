@@ -10,15 +10,15 @@ import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.link.ClientRoom;
 import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.pressure.Holder;
-import dev.dunlin.node.pressure.Place;
-import dev.dunlin.node.pressure.Place.Answer;
 import dev.dunlin.node.pressure.PressureRules;
+import dev.dunlin.node.pressure.QueuePlace;
+import dev.dunlin.node.pressure.QueuePlace.Answer;
 import dev.dunlin.node.pressure.RequestRoom;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import org.jspecify.annotations.Nullable;
 
-/// Connects one connection with its [Place] in the queue for memory: it asks for the connection, holds it, and resumes it.
+/// Connects one connection with its [QueuePlace] in the queue for memory: it asks for the connection, holds it, and resumes it.
 ///
 /// Replicas never wait.
 ///
@@ -27,7 +27,7 @@ final class ConnectionRoom implements ClientRoom, Holder {
     private final ClientConnection connection;
     private final BackPressure pressure;
     private final ClientMemory memory;
-    private final Place place;
+    private final QueuePlace place;
 
     /// What the running script or transaction has wanted for its reply, if that is long; else 0.
     private long longReplyBytes;
@@ -58,7 +58,7 @@ final class ConnectionRoom implements ClientRoom, Holder {
         return (ConnectionRoom) holder;
     }
 
-    Place place() {
+    QueuePlace place() {
         return place;
     }
 
@@ -72,12 +72,12 @@ final class ConnectionRoom implements ClientRoom, Holder {
 
     // Commands
 
-    /// See [Place#mayRun].
+    /// See [QueuePlace#mayRun].
     boolean mayRun(long batchBytes, boolean writes) {
         return !ClientMemory.counts(client()) || place.mayRun(batchBytes, writes);
     }
 
-    /// See [Place#mayRunUnknown].
+    /// See [QueuePlace#mayRunUnknown].
     boolean mayRunUnknown(long batchBytes, long shape, boolean isPlenty) {
         longReplyBytes = 0;
         return (isPlenty && !pressure.queue().expectsLongReplies())
@@ -246,7 +246,7 @@ final class ConnectionRoom implements ClientRoom, Holder {
         return ClientMemory.counts(client()) ? place.mayKeepInput(bytes, moreBytes) : Answer.GO;
     }
 
-    /// See [Place#readsAhead].
+    /// See [QueuePlace#readsAhead].
     boolean readsAhead() {
         return place.hasBacklog() && place.readsAhead(connection.takesNothingMs());
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// 1. keyspace notifications ([KeyEvents]);
 /// 2. client-side caches ([Tracking]);
-/// 3. slot migrations that are copying the key ([KeyChanges]);
+/// 3. slot migrations that are copying the key ([KeyChangeListener]);
 /// 4. transactions that watch the key ([Watches]);
 /// 5. clients that are blocked on the key ([KeyWaiters]);
 /// 6. a lossless primary's record of uncommitted keys ([UncommittedKeys]).
@@ -35,7 +35,7 @@ public final class ChangeListeners {
     private final Tracking tracking;
 
     /// Null while no slot migration is copying keys.
-    private @Nullable KeyChanges migration;
+    private @Nullable KeyChangeListener migration;
 
     private final Watches watches = new Watches();
     private final KeyWaiters blockedKeys;
@@ -100,7 +100,7 @@ public final class ChangeListeners {
             Client client = ctx.client();
             tracking.changed(db.number(), args.copy(argument), client.tracker(), client.isScript());
         }
-        KeyChanges copying = migration;
+        KeyChangeListener copying = migration;
         if (copying != null) {
             notifyMigration(copying, db, args, argument);
         }
@@ -149,7 +149,7 @@ public final class ChangeListeners {
         if (!tracking.isEmpty()) {
             tracking.changed(database, key);
         }
-        KeyChanges copying = migration;
+        KeyChangeListener copying = migration;
         if (copying != null && copying.concerns(Slot.ofKey(key))) {
             copying.changed(database, key);
         }
@@ -163,7 +163,7 @@ public final class ChangeListeners {
     public void emptied() {
         uncommitted.addAll();
         tracking.flushed();
-        KeyChanges copying = migration;
+        KeyChangeListener copying = migration;
         if (copying != null) {
             copying.emptied();
         }
@@ -183,7 +183,8 @@ public final class ChangeListeners {
         }
     }
 
-    private static void notifyMigration(KeyChanges copying, Database db, Args args, int argument) {
+    private static void notifyMigration(
+            KeyChangeListener copying, Database db, Args args, int argument) {
         if (copying.concerns(args.slot(argument))) {
             copying.changed(db.number(), args.copy(argument));
         }
@@ -208,7 +209,7 @@ public final class ChangeListeners {
 
     /// Called after a command has run. An unnamed change does not fail a transaction, but a slot migration must copy the key again.
     void ended(Command command, Args args) {
-        KeyChanges copying = migration;
+        KeyChangeListener copying = migration;
         if (copying != null && changedUnnamed) {
             command.forEachKey(args, key -> notifyMigration(copying, ctx.database(), args, key));
         }
@@ -346,7 +347,7 @@ public final class ChangeListeners {
     }
 
     /// Sets the slot migration that is notified from now on, or null.
-    public void migration(@Nullable KeyChanges copying) {
+    public void migration(@Nullable KeyChangeListener copying) {
         migration = copying;
     }
 

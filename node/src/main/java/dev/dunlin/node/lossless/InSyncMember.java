@@ -69,7 +69,7 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
     private final Incarnation incarnation;
     private final Host host;
     private final CommitTracker tracker = new CommitTracker();
-    private final StallRules stall = new StallRules();
+    private final CommitStallRules stall = new CommitStallRules();
     private final CommitWaitTime progress = new CommitWaitTime();
     private final UncommittedKeys keys;
     private final CommitWaits messages = new CommitWaits();

@@ -11,7 +11,7 @@ import dev.dunlin.node.cluster.PeerCredentials;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.KeyChanges;
+import dev.dunlin.node.command.KeyChangeListener;
 import dev.dunlin.node.command.KeyRouting;
 import dev.dunlin.node.command.SlotMigrations;
 import dev.dunlin.node.command.args.Args;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// holds commands for slots that are about to change their owner.
 ///
 /// Thread: owned by the node's loop.
-final class OutgoingMigrations implements KeyChanges {
+final class OutgoingMigrations implements KeyChangeListener {
     /// How many migrations run at the same time; others wait.
     private static final int RUNNING_MAX = 4;
 

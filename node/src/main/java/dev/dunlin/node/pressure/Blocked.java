@@ -8,13 +8,13 @@ import java.util.List;
 /// The clients that go on waiting after [MemoryQueue#serve], in their order.
 public final class Blocked {
     /// Short commands, scripts and transactions that lack room to begin.
-    final List<Place> quick = new ArrayList<>();
+    final List<QueuePlace> quick = new ArrayList<>();
 
     /// Replies and input that lack room.
-    final List<Place> sized = new ArrayList<>();
+    final List<QueuePlace> sized = new ArrayList<>();
 
     /// Input that waits until other input has finished.
-    final List<Place> behindInput = new ArrayList<>();
+    final List<QueuePlace> behindInput = new ArrayList<>();
 
     /// For how long nobody has been freeing memory although none of `sized` fits.
     long stalledMs;
@@ -24,7 +24,7 @@ public final class Blocked {
 
     Blocked() {}
 
-    void add(Place place, Obstacle obstacle) {
+    void add(QueuePlace place, Obstacle obstacle) {
         switch (obstacle) {
             case NO_ROOM_AT_ALL, RESERVE_IN_USE -> quick.add(place);
             case NO_ROOM_FOR_MEDIUM, NO_ROOM_FOR_LONG -> sized.add(place);

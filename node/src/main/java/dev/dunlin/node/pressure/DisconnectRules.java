@@ -34,7 +34,7 @@ public final class DisconnectRules {
     private final Meter meter;
     private final PressureRules rules;
     private final List<Choice> choices = new ArrayList<>();
-    private final List<Place> others;
+    private final List<QueuePlace> others;
     private long takenBytes;
 
     private DisconnectRules(Meter meter) {
@@ -129,12 +129,15 @@ public final class DisconnectRules {
 
     /// Chooses the largest of some clients, until all take no more than `keptBytes`.
     private void choose(
-            Predicate<Place> among, ToLongFunction<Place> size, long keptBytes, Reason reason) {
+            Predicate<QueuePlace> among,
+            ToLongFunction<QueuePlace> size,
+            long keptBytes,
+            Reason reason) {
         if (takenBytes <= keptBytes) {
             return;
         }
-        Set<Place> chosen = new HashSet<>();
-        for (Place place :
+        Set<QueuePlace> chosen = new HashSet<>();
+        for (QueuePlace place :
                 others.stream()
                         .filter(among)
                         .sorted(Comparator.comparingLong(size).reversed())
@@ -148,7 +151,7 @@ public final class DisconnectRules {
         others.removeAll(chosen);
     }
 
-    private static long bufferBytes(Place place) {
+    private static long bufferBytes(QueuePlace place) {
         return place.holder.bufferBytes();
     }
 }

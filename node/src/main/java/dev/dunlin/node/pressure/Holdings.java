@@ -8,12 +8,12 @@ package dev.dunlin.node.pressure;
 /// @param messageBytes output that was not asked for. More of it may follow for ever.
 /// @param unaskedBytes the beginnings of requests whose clients wait
 record Holdings(long freeingBytes, long overtakingBytes, long messageBytes, long unaskedBytes) {
-    static Holdings of(Iterable<Place> places, Overtakers overtakers) {
+    static Holdings of(Iterable<QueuePlace> places, Overtakers overtakers) {
         long freeingBytes = 0;
         long overtakingBytes = 0;
         long messageBytes = 0;
         long unaskedBytes = 0;
-        for (Place place : places) {
+        for (QueuePlace place : places) {
             messageBytes += place.holder.messageBytes();
             if (overtakers.contains(place)) {
                 overtakingBytes += freeingBytes(place);
@@ -27,9 +27,10 @@ record Holdings(long freeingBytes, long overtakingBytes, long messageBytes, long
         return new Holdings(freeingBytes, overtakingBytes, messageBytes, unaskedBytes);
     }
 
-    private static long freeingBytes(Place place) {
+    private static long freeingBytes(QueuePlace place) {
         if (place.demand != null
-                && (place.backlogBytes > 0 || place.holder.stuckMs() >= Place.NOT_READING_MS_MIN)) {
+                && (place.backlogBytes > 0
+                        || place.holder.stuckMs() >= QueuePlace.NOT_READING_MS_MIN)) {
             // It reads only after it has sent the rest of its pipeline.
             return 0;
         }

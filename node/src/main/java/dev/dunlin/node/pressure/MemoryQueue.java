@@ -3,8 +3,8 @@ package dev.dunlin.node.pressure;
 
 import dev.dunlin.base.Invariant;
 import dev.dunlin.node.pressure.Demand.Kind;
-import dev.dunlin.node.pressure.Place.Answer;
-import dev.dunlin.node.pressure.Place.Turn;
+import dev.dunlin.node.pressure.QueuePlace.Answer;
+import dev.dunlin.node.pressure.QueuePlace.Turn;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// The one queue of clients that wait for memory.
 ///
 /// Clients are served in the order in which they first asked, as far as [PressureRules] have room. Smaller demands may overtake, but
-/// only within the limit of [Overtakers], so nobody starves. [StallRules] decide who goes on when nobody is freeing memory.
+/// only within the limit of [Overtakers], so nobody starves. [MemoryStallRules] decide who goes on when nobody is freeing memory.
 ///
 /// Thread: owned by the node's loop.
 public final class MemoryQueue {
@@ -32,7 +32,7 @@ public final class MemoryQueue {
 
     private final Meter meter;
     private final Runnable onChange;
-    private final TreeMap<Long, Place> waiting = new TreeMap<>();
+    private final TreeMap<Long, QueuePlace> waiting = new TreeMap<>();
 
     /// For each obstacle, the lowest ticket that has met it since [#serve] last began.
     private final Map<Obstacle, Long> firstTickets = new EnumMap<>(Obstacle.class);
@@ -40,7 +40,7 @@ public final class MemoryQueue {
     private final UnfinishedInput inputs = new UnfinishedInput();
     private final Overtakers overtakers = new Overtakers();
     private final ReplySizes sizes = new ReplySizes();
-    private final StallRules stalls = new StallRules(overtakers);
+    private final MemoryStallRules stalls = new MemoryStallRules(overtakers);
     private long lastNumber;
     private long recentReplyBytes;
 
@@ -50,8 +50,8 @@ public final class MemoryQueue {
         this.onChange = onChange;
     }
 
-    public Place join(Holder holder) {
-        return new Place(++lastNumber, holder, this, meter);
+    public QueuePlace join(Holder holder) {
+        return new QueuePlace(++lastNumber, holder, this, meter);
     }
 
     public int size() {
@@ -68,11 +68,11 @@ public final class MemoryQueue {
     }
 
     /// {@return the clients that wait until they have read their own replies}
-    public List<Place> withBacklog() {
+    public List<QueuePlace> withBacklog() {
         return waiting.values().stream().filter(place -> place.backlogBytes > 0).toList();
     }
 
-    Answer ask(Place place, Demand demand, PressureRules rules) {
+    Answer ask(QueuePlace place, Demand demand, PressureRules rules) {
         Obstacle obstacle = obstacle(place, demand, rules);
         boolean inOrder = !isBehind(place, Obstacle.NO_ROOM_FOR_LONG);
         if (obstacle == null
@@ -101,7 +101,7 @@ public final class MemoryQueue {
         return Answer.WAIT;
     }
 
-    private @Nullable Obstacle obstacle(Place place, Demand demand, PressureRules rules) {
+    private @Nullable Obstacle obstacle(QueuePlace place, Demand demand, PressureRules rules) {
         long bytes = demand.expectedBytes();
         boolean behindLong = isBehind(place, Obstacle.NO_ROOM_FOR_LONG);
         boolean behindMedium = isBehind(place, Obstacle.NO_ROOM_FOR_MEDIUM);
@@ -143,19 +143,19 @@ public final class MemoryQueue {
         return meetsInput ? Obstacle.OTHER_INPUT : Obstacle.NO_ROOM_FOR_LONG;
     }
 
-    private boolean meetsOtherInput(Place place, Demand demand, PressureRules rules) {
+    private boolean meetsOtherInput(QueuePlace place, Demand demand, PressureRules rules) {
         return !inputs.isLargest(place)
                 && (isBehind(place, Obstacle.OTHER_INPUT)
                         || !inputs.admits(place, demand.inputBytes(), rules));
     }
 
-    private boolean isBehind(Place place, Obstacle obstacle) {
+    private boolean isBehind(QueuePlace place, Obstacle obstacle) {
         Long first = firstTickets.get(obstacle);
         return first != null && (place.ticket == 0 || first < place.ticket);
     }
 
     /// {@return whether no earlier client lacks room for a long or medium demand}
-    boolean isFirst(Place place) {
+    boolean isFirst(QueuePlace place) {
         return !isBehind(place, Obstacle.NO_ROOM_FOR_LONG)
                 && !isBehind(place, Obstacle.NO_ROOM_FOR_MEDIUM);
     }
@@ -164,7 +164,7 @@ public final class MemoryQueue {
         return firstTickets.containsKey(obstacle);
     }
 
-    private void meet(Place place, Obstacle obstacle) {
+    private void meet(QueuePlace place, Obstacle obstacle) {
         firstTickets.merge(obstacle, place.ticket, Math::min);
     }
 
@@ -177,13 +177,13 @@ public final class MemoryQueue {
         return !rules.isShort(bytes) && !anyLacksRoom();
     }
 
-    private void takeTicket(Place place) {
+    private void takeTicket(QueuePlace place) {
         if (place.ticket == 0) {
             place.ticket = ++lastNumber;
         }
     }
 
-    void enter(Place place, @Nullable Demand demand) {
+    void enter(QueuePlace place, @Nullable Demand demand) {
         takeTicket(place);
         place.demand = demand;
         Invariant.check(place.isWaiting(), "a client in the queue waits for something");
@@ -193,7 +193,7 @@ public final class MemoryQueue {
         }
     }
 
-    void remove(Place place) {
+    void remove(QueuePlace place) {
         place.demand = null;
         place.backlogBytes = 0;
         if (!waiting.isEmpty() && waiting.remove(place.ticket) != null) {
@@ -201,12 +201,12 @@ public final class MemoryQueue {
         }
     }
 
-    void inputShrank(Place place, long bytes) {
+    void inputShrank(QueuePlace place, long bytes) {
         inputs.set(place, bytes);
         mayHaveRoom();
     }
 
-    void left(Place place) {
+    void left(QueuePlace place) {
         overtakers.remove(place);
         inputShrank(place, 0);
     }
@@ -230,7 +230,7 @@ public final class MemoryQueue {
         recentReplyBytes = rules.isMedium(bytes) ? recentReplyBytes : bytes;
     }
 
-    void repliedLong(Place place, long shape, long bytes) {
+    void repliedLong(QueuePlace place, long shape, long bytes) {
         boolean wasAdmitted = sizes.expectedBytes(shape) >= bytes;
         sizes.note(shape, bytes, meter.nowMs());
         if (!wasAdmitted && anyLacksRoom()) {
@@ -258,7 +258,7 @@ public final class MemoryQueue {
         overtakers.measure(meter.unaskedBytes());
         long takenBytesMax = meter.rules(0, 0).takenBytes() + TURN_BYTES;
         boolean hasResumed = false;
-        for (Place place : List.copyOf(waiting.values())) {
+        for (QueuePlace place : List.copyOf(waiting.values())) {
             PressureRules rules = meter.rules(0, 0);
             if (isDue(place, rules) && (!hasResumed || rules.takenBytes() <= takenBytesMax)) {
                 resume(place, Turn.USUAL);
@@ -288,7 +288,7 @@ public final class MemoryQueue {
                 : Obstacle.NO_ROOM_FOR_LONG;
     }
 
-    private boolean isDue(Place place, PressureRules rules) {
+    private boolean isDue(QueuePlace place, PressureRules rules) {
         Demand demand = place.demand;
         return (place.backlogBytes > 0
                         && (place.holder.unreadBytes() <= meter.unaskedBytes()
@@ -296,7 +296,7 @@ public final class MemoryQueue {
                 || (demand != null && obstacle(place, demand, rules) == null);
     }
 
-    private void resume(Place place, Turn turn) {
+    private void resume(QueuePlace place, Turn turn) {
         remove(place);
         place.turn = turn;
         try {

@@ -15,7 +15,7 @@ public interface Meter {
     long unaskedBytes();
 
     /// {@return the places of all clients that can be made to wait}
-    Collection<Place> places();
+    Collection<QueuePlace> places();
 
     long nowMs();
 }

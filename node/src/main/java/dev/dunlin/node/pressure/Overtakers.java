@@ -8,25 +8,25 @@ import java.util.Map;
 ///
 /// Thread: owned by the node's loop.
 final class Overtakers {
-    private final Map<Place, Long> places = new LinkedHashMap<>();
+    private final Map<QueuePlace, Long> places = new LinkedHashMap<>();
     private long totalBytes;
 
-    void add(Place place, long bytes) {
+    void add(QueuePlace place, long bytes) {
         Long before = places.put(place, bytes);
         totalBytes += bytes - (before == null ? 0 : before);
     }
 
-    void remove(Place place) {
+    void remove(QueuePlace place) {
         Long before = places.isEmpty() ? null : places.remove(place);
         totalBytes -= before == null ? 0 : before;
     }
 
-    boolean contains(Place place) {
+    boolean contains(QueuePlace place) {
         return places.containsKey(place);
     }
 
     /// {@return what the other overtakers hold at most}
-    long bytesBeside(Place place) {
+    long bytesBeside(QueuePlace place) {
         return totalBytes - places.getOrDefault(place, 0L);
     }
 

@@ -16,14 +16,14 @@ final class UnfinishedInput {
     /// A client may stop sending because it waits for another of its connections. After this time, others no longer wait for it.
     static final long IDLE_MS_MAX = 5_000;
 
-    private final TreeSet<Place> bySize =
+    private final TreeSet<QueuePlace> bySize =
             new TreeSet<>(
-                    Comparator.<Place>comparingLong(place -> place.inputBytes)
+                    Comparator.<QueuePlace>comparingLong(place -> place.inputBytes)
                             .thenComparingLong(place -> -place.id));
     private long totalBytes;
 
     /// Notes what a client's input may take; 0 if it needs no permission.
-    void set(Place place, long bytes) {
+    void set(QueuePlace place, long bytes) {
         remove(place);
         place.inputBytes = bytes;
         if (bytes > 0) {
@@ -32,19 +32,19 @@ final class UnfinishedInput {
         }
     }
 
-    private void remove(Place place) {
+    private void remove(QueuePlace place) {
         if (place.inputBytes > 0 && bySize.remove(place)) {
             totalBytes -= place.inputBytes;
         }
     }
 
-    boolean isLargest(Place place) {
+    boolean isLargest(QueuePlace place) {
         return place.inputBytes > 0
                 && (bySize.isEmpty() || place.inputBytes >= bySize.last().inputBytes);
     }
 
     /// {@return whether the input of a client that is not the largest may grow to so many bytes}
-    boolean admits(Place place, long bytes, PressureRules rules) {
+    boolean admits(QueuePlace place, long bytes, PressureRules rules) {
         long othersBytes = totalBytes - (bySize.contains(place) ? place.inputBytes : 0);
         long largestBytes = bySize.isEmpty() ? 0 : bySize.last().inputBytes;
         return othersBytes + bytes - Math.max(largestBytes, bytes) <= rules.inputBytesMax();
@@ -52,7 +52,7 @@ final class UnfinishedInput {
 
     /// Stops counting idle clients, until they ask again.
     void forgetIdle() {
-        List<Place> idle = new ArrayList<>(bySize);
+        List<QueuePlace> idle = new ArrayList<>(bySize);
         idle.removeIf(place -> place.demand != null || place.holder.stuckMs() <= IDLE_MS_MAX);
         idle.forEach(this::remove);
     }

@@ -4,11 +4,11 @@ package dev.dunlin.node.pressure;
 import static dev.dunlin.node.pressure.PressureRules.SHORT_BYTES_MAX;
 import static org.assertj.core.api.Assertions.fail;
 
-import dev.dunlin.node.pressure.Place.Answer;
+import dev.dunlin.node.pressure.QueuePlace.Answer;
 import dev.dunlin.node.pressure.SimulatedNode.Bug;
 import java.util.List;
 
-/// A client and its connection. It asks its [Place] where `ClientConnection` and `CommandProcessor` do, but only counts bytes.
+/// A client and its connection. It asks its [QueuePlace] where `ClientConnection` and `CommandProcessor` do, but only counts bytes.
 final class SimulatedClient implements Holder {
     enum Habit {
         /// Sends the next round when it has the replies of the last.
@@ -42,7 +42,7 @@ final class SimulatedClient implements Holder {
     private static final long LATE_MS = 15_000;
 
     final Plan plan;
-    final Place place;
+    final QueuePlace place;
     private final SimulatedNode node;
     private final long roundBytes;
     private int roundsDone;

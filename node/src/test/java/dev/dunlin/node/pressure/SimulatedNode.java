@@ -66,7 +66,7 @@ final class SimulatedNode implements Meter {
     }
 
     @Override
-    public Collection<Place> places() {
+    public Collection<QueuePlace> places() {
         return clients.stream().map(client -> client.place).toList();
     }
 

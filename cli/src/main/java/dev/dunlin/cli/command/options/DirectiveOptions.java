@@ -6,7 +6,7 @@ import static dev.dunlin.base.advice.Advice.clusterctl;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ExitCode;
-import dev.dunlin.cli.local.ClusterState;
+import dev.dunlin.cli.local.LocalState;
 import dev.dunlin.cli.output.Words;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -48,7 +48,7 @@ public final class DirectiveOptions {
     /// {@return the state with the changed directives}
     ///
     /// @param anyRunning whether a node runs. It would not get a change, so that is refused
-    public ClusterState applyTo(ClusterState state, boolean anyRunning) {
+    public LocalState applyTo(LocalState state, boolean anyRunning) {
         var directives = new TreeMap<>(state.directives());
         unset.forEach(name -> directives.remove(name.toLowerCase(Locale.ROOT)));
         set.forEach((name, value) -> directives.put(checked(name.toLowerCase(Locale.ROOT)), value));

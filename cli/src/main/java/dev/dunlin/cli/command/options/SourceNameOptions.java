@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.options;
 
-import dev.dunlin.backup.server.CertificateNames;
+import dev.dunlin.backup.server.ServerNames;
 import dev.dunlin.cli.base.CliException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -16,9 +16,9 @@ public final class SourceNameOptions {
     @Nullable String name;
 
     /// {@return the rule for `Servers.requiring`} The nodes of a context are checked as in all other commands, by their CA.
-    public CertificateNames names(SourceLoginOptions login) {
+    public ServerNames names(SourceLoginOptions login) {
         if (name == null) {
-            return login.context == null ? CertificateNames.OF_ADDRESSES : CertificateNames.ANY;
+            return login.context == null ? ServerNames.OF_ADDRESSES : ServerNames.ANY;
         }
         // An unset variable must not turn the check off.
         if (name.isBlank()) {
@@ -29,6 +29,6 @@ public final class SourceNameOptions {
                     "TLS needs the CA that signed the source's certificate",
                     "add --from-tls-ca FILE");
         }
-        return name.equals("none") ? CertificateNames.ANY : CertificateNames.only(name);
+        return name.equals("none") ? ServerNames.ANY : ServerNames.only(name);
     }
 }

@@ -8,8 +8,8 @@ import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.options.CommonOptions;
 import dev.dunlin.cli.command.options.NodeOptions;
 import dev.dunlin.cli.local.ClusterDirectory;
-import dev.dunlin.cli.local.ClusterState;
 import dev.dunlin.cli.local.LocalCluster;
+import dev.dunlin.cli.local.LocalState;
 import dev.dunlin.cli.local.ManagedProcess;
 import dev.dunlin.cli.local.NodeLauncher;
 import dev.dunlin.controlplane.v1.Plan;
@@ -31,12 +31,12 @@ public record LocalNodes(Session session, CommonOptions common) {
     ///
     /// @param purpose what it is needed for
     /// @param instead the command for a cluster that runs elsewhere
-    ClusterState require(String purpose, Advice instead) {
+    LocalState require(String purpose, Advice instead) {
         if (session.context().isPresent()) {
             throw CliException.usage(
                     "with a context, there is no local cluster to " + purpose, instead);
         }
-        ClusterState state =
+        LocalState state =
                 directory()
                         .load()
                         .orElseThrow(() ->
@@ -61,7 +61,7 @@ public record LocalNodes(Session session, CommonOptions common) {
             Advice instead,
             Function<List<String>, Plan> planning,
             Function<Plan, ChangeFlow.Outcome> running) {
-        ClusterState state = require("start a node for", instead);
+        LocalState state = require("start a node for", instead);
         var cluster =
                 new LocalCluster(directory(), node.launcher(session.environment()), session::note);
         try (var _ = directory().lock()) {
@@ -97,7 +97,7 @@ public record LocalNodes(Session session, CommonOptions common) {
         if (addresses.isEmpty() || session.context().isPresent()) {
             return List.of();
         }
-        Optional<ClusterState> state = directory().load();
+        Optional<LocalState> state = directory().load();
         state.ifPresent(found -> session.requireOurs(common, found));
         return state.stream()
                 .flatMap(found -> found.nodeProcesses().stream())

@@ -7,8 +7,8 @@ import dev.dunlin.base.advice.Advice;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.options.NodeOptions;
-import dev.dunlin.cli.local.ClusterState;
 import dev.dunlin.cli.local.LocalCluster;
+import dev.dunlin.cli.local.LocalState;
 import dev.dunlin.cli.local.ManagedProcess;
 import dev.dunlin.cli.local.NodeLauncher;
 import dev.dunlin.cli.output.Words;
@@ -38,7 +38,7 @@ public record NodeRestarts(
     /// Throws [CliException] unless these members can be restarted.
     public void requirePossible(List<Node> members) {
         if (command == null) {
-            ClusterState _ = local.require("restart", WITH_EXEC);
+            LocalState _ = local.require("restart", WITH_EXEC);
             NodeLauncher _ = node.launcher(session.environment());
             members.forEach(member -> process(Words.address(member)));
         }

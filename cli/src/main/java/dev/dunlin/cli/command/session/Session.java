@@ -19,7 +19,7 @@ import dev.dunlin.cli.context.Context;
 import dev.dunlin.cli.context.IdentityCheck;
 import dev.dunlin.cli.local.ClusterDirectory;
 import dev.dunlin.cli.local.ClusterSecrets;
-import dev.dunlin.cli.local.ClusterState;
+import dev.dunlin.cli.local.LocalState;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.OutputFormat;
 import dev.dunlin.cli.remedy.Remedies;
@@ -237,7 +237,7 @@ public final class Session {
 
     /// Throws [CliException] when the cluster was found only by looking upwards, and another copy
     /// of Dunlin made it. An explicit directory is always accepted.
-    public void requireOurs(LocalOptions options, ClusterState state) {
+    public void requireOurs(LocalOptions options, LocalState state) {
         Path home = state.home();
         Path found = directory(options);
         boolean named = options.directory != null || !environment.variable("DUNLIN_DIR").isEmpty();

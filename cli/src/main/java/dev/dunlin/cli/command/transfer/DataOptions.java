@@ -19,7 +19,7 @@ import dev.dunlin.cli.context.Context;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.local.ClusterDirectory;
 import dev.dunlin.cli.local.ClusterSecrets;
-import dev.dunlin.cli.local.ClusterState;
+import dev.dunlin.cli.local.LocalState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -103,7 +103,7 @@ public final class DataOptions extends LocalOptions {
         }
         var local = new ClusterDirectory(session.directory(this));
         // A user who has set DUNLIN_SERVER does not mean the local cluster.
-        ClusterState state =
+        LocalState state =
                 local.load()
                         .filter(_ ->
                                 directory != null
@@ -135,7 +135,7 @@ public final class DataOptions extends LocalOptions {
         return List.of(list.split(",", -1));
     }
 
-    static List<String> addresses(ClusterState local) {
+    static List<String> addresses(LocalState local) {
         return local.nodePorts().stream().map(port -> "127.0.0.1:" + port).toList();
     }
 }

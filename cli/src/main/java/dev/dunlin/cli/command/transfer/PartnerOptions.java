@@ -16,7 +16,7 @@ import dev.dunlin.cli.context.Context;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.local.ClusterDirectory;
 import dev.dunlin.cli.local.ClusterSecrets;
-import dev.dunlin.cli.local.ClusterState;
+import dev.dunlin.cli.local.LocalState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -86,7 +86,7 @@ public final class PartnerOptions {
         var local =
                 new ClusterDirectory(
                         session.environment().workingDirectory().resolve(directory).normalize());
-        ClusterState state =
+        LocalState state =
                 local.load()
                         .orElseThrow(() ->
                                 new CliException(

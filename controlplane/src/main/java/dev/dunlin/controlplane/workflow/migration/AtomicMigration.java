@@ -42,7 +42,7 @@ final class AtomicMigration {
     private final MigrationRateLimit rateLimit;
     private final HostPort source;
     private final NodeId target;
-    private final MigrationTarget shard;
+    private final TargetShard shard;
     private final TargetGuard guard;
     private SlotSet arrived = SlotSet.EMPTY;
     private int slotsAtOnce = SLOTS_START;
@@ -55,7 +55,7 @@ final class AtomicMigration {
             MigrationRateLimit rateLimit,
             HostPort source,
             NodeId target,
-            MigrationTarget shard,
+            TargetShard shard,
             TargetGuard guard) {
         this.context = context;
         this.rateLimit = rateLimit;

@@ -51,7 +51,7 @@ final class MigrationEnds {
     private List<HostPort> others = List.of();
 
     /// Null before the first [#refresh].
-    private @Nullable MigrationTarget targetShard;
+    private @Nullable TargetShard targetShard;
 
     /// Whether one of the two shards is lossless, according to the latest [#refresh].
     private boolean lossless;
@@ -101,7 +101,7 @@ final class MigrationEnds {
         return others;
     }
 
-    MigrationTarget targetShard() {
+    TargetShard targetShard() {
         return Objects.requireNonNull(targetShard);
     }
 
@@ -158,7 +158,7 @@ final class MigrationEnds {
                         || DurabilityStatus.of(snapshot, newTarget).hasRecord();
         source = newSource;
         target = newTarget;
-        targetShard = MigrationTarget.of(snapshot, target.id(), address(target));
+        targetShard = TargetShard.of(snapshot, target.id(), address(target));
         rateLimit.probe().watch(snapshot, List.of(source, target));
         var rest = new ArrayList<HostPort>();
         for (ClusterNode node : topology.primaries()) {

@@ -10,7 +10,7 @@ import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Stops a running migration before its target loses keys; see [MigrationTarget]. A Redis target
+/// Stops a running migration before its target loses keys; see [TargetShard]. A Redis target
 /// does not protect itself.
 ///
 /// Thread: that of the workflow.
@@ -27,20 +27,20 @@ final class TargetGuard {
     }
 
     /// Throws unless the target can take these slots of `source` now.
-    void beforeSlots(MigrationTarget target, HostPort source, SlotSet slots) throws NodeException {
+    void beforeSlots(TargetShard target, HostPort source, SlotSet slots) throws NodeException {
         NodeMemory memory = inSyncMemory(target);
         if (target.demand(memory, 0).limitBytes() == NodeMemory.UNLIMITED
                 || target.demand(memory, NodeMemory.of(client.info(source)).usedBytes()).fits()) {
             return;
         }
-        long bytes = MigrationTarget.measure(client, source, slots);
+        long bytes = TargetShard.measure(client, source, slots);
         if (bytes > 0) {
             requireRoom(target, memory, bytes);
         }
     }
 
     /// Throws unless the target can take a further batch of keys now.
-    void betweenBatches(MigrationTarget target) throws NodeException {
+    void betweenBatches(TargetShard target) throws NodeException {
         requireRoom(target, inSyncMemory(target), 0);
     }
 
@@ -49,20 +49,20 @@ final class TargetGuard {
     }
 
     /// Throws if the target has evicted keys while some were moved to it.
-    void atEnd(MigrationTarget target) throws NodeException {
+    void atEnd(TargetShard target) throws NodeException {
         if (keysMoved) {
             requireNoEvictions(target, client.info(target.primary()));
         }
     }
 
-    private NodeMemory inSyncMemory(MigrationTarget target) throws NodeException {
+    private NodeMemory inSyncMemory(TargetShard target) throws NodeException {
         Map<String, String> info = client.info(target.primary());
         requireNoEvictions(target, info);
         target.requireReplicasInSync(info);
         return NodeMemory.of(info);
     }
 
-    private void requireNoEvictions(MigrationTarget target, Map<String, String> info)
+    private void requireNoEvictions(TargetShard target, Map<String, String> info)
             throws NodeException {
         long total = NodeMemory.of(info).evictedKeys();
         Long before = evictedBefore.put(info.getOrDefault("run_id", ""), total);
@@ -74,7 +74,7 @@ final class TargetGuard {
         }
     }
 
-    private static void requireRoom(MigrationTarget target, NodeMemory memory, long bytes)
+    private static void requireRoom(TargetShard target, NodeMemory memory, long bytes)
             throws NodeException {
         var demand = target.demand(memory, bytes);
         if (!demand.fits()) {

@@ -11,7 +11,7 @@ import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
-import dev.dunlin.base.discovery.NodeView;
+import dev.dunlin.base.discovery.ServerView;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.topology.Place;
@@ -58,7 +58,7 @@ public record NodeProbe(
                     view.size(),
                     keys,
                     self.slots().count(),
-                    view.size() > 1 && NodeView.isDeclaredLost(client.clusterInfo(address)),
+                    view.size() > 1 && ServerView.isDeclaredLost(client.clusterInfo(address)),
                     client.info(address));
         } catch (NodeException e) {
             if (e.text().contains("cluster support disabled")) {

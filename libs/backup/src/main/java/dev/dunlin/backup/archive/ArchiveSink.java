@@ -30,7 +30,7 @@ final class ArchiveSink implements Sink {
     /// Another archiver and its retention cannot have passed this one in less time.
     private static final Duration LONG_PAUSE = Duration.ofSeconds(5);
 
-    private final LogWriter writer;
+    private final SegmentWriter writer;
     private final Bases bases;
     private final ArchiveRetention retention;
     private final SelfCheck check;
@@ -41,7 +41,7 @@ final class ArchiveSink implements Sink {
     private volatile ArchiveIndex stored;
 
     ArchiveSink(
-            LogWriter writer,
+            SegmentWriter writer,
             Bases bases,
             ArchiveRetention retention,
             SelfCheck check,

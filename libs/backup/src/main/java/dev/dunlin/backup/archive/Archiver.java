@@ -4,12 +4,12 @@ package dev.dunlin.backup.archive;
 import static dev.dunlin.base.advice.Advice.clusterctl;
 import static dev.dunlin.base.advice.Advice.commandName;
 
-import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.ClusterWatch;
 import dev.dunlin.backup.feed.Cursor;
 import dev.dunlin.backup.feed.FeedRules;
 import dev.dunlin.backup.feed.Follower;
 import dev.dunlin.backup.feed.NodeReport;
+import dev.dunlin.backup.feed.PrimaryReports;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Notices;
 import dev.dunlin.backup.run.Parallel;
@@ -89,7 +89,7 @@ public final class Archiver {
     /// {@return the times that can be restored at its end}
     public List<ArchiveIndex.Interval> run() throws IOException {
         try (var cluster = new ClusterWatch(servers)) {
-            Optional<ClusterReport> first =
+            Optional<PrimaryReports> first =
                     cluster.awaitWholeUnless(() -> stopping, progress, notices);
             if (first.isPresent()) {
                 requireSameCluster(firstIndex(), first.get());
@@ -105,7 +105,7 @@ public final class Archiver {
     }
 
     /// The times of one archive must all be those of one cluster.
-    private void requireSameCluster(ArchiveIndex index, ClusterReport report)
+    private void requireSameCluster(ArchiveIndex index, PrimaryReports report)
             throws BackupException {
         if (!index.bases().isEmpty()
                 && Collections.disjoint(
@@ -137,7 +137,7 @@ public final class Archiver {
     private void supervise(ClusterWatch cluster, Task<Boolean> follower) throws IOException {
         while (!stopping && !follower.isDone()) {
             try {
-                ClusterReport report = cluster.report();
+                PrimaryReports report = cluster.report();
                 servers.knownNodes(report.addresses());
                 if (!report.isWhole() && report.problem() != null) {
                     notices.warn(report.problem());
@@ -182,7 +182,8 @@ public final class Archiver {
         return Optional.ofNullable(sink).map(ArchiveSink::stored);
     }
 
-    private static void enableFeeds(ClusterWatch cluster, ClusterReport report) throws IOException {
+    private static void enableFeeds(ClusterWatch cluster, PrimaryReports report)
+            throws IOException {
         for (NodeReport primary : report.primaries()) {
             if (primary.feed().serves()
                     && !primary.state().isOn()
@@ -217,7 +218,7 @@ public final class Archiver {
     }
 
     /// Tells all shards how far the archive is, if that is due.
-    private void reportProgress(ClusterWatch cluster, ClusterReport report, long untilMs)
+    private void reportProgress(ClusterWatch cluster, PrimaryReports report, long untilMs)
             throws IOException {
         if (System.nanoTime() - reportedNs < REPORT_PERIOD.toNanos()) {
             return;
@@ -242,9 +243,9 @@ public final class Archiver {
     }
 
     private boolean follow(ClusterWatch cluster) throws IOException {
-        LogWriter writer = takeOver();
+        SegmentWriter writer = takeOver();
         // The archiver of another cluster may have begun here while this one waited.
-        ClusterReport report = cluster.report();
+        PrimaryReports report = cluster.report();
         if (report.isWhole()) {
             requireSameCluster(writer.index(), report);
         }
@@ -266,7 +267,7 @@ public final class Archiver {
         return true;
     }
 
-    private LogWriter takeOver() throws IOException {
+    private SegmentWriter takeOver() throws IOException {
         StoreProbe probe;
         try {
             probe = StoreLimits.probe(store, notices);
@@ -275,7 +276,7 @@ public final class Archiver {
             takeover.onOutage();
             throw e;
         }
-        return LogWriter.open(
+        return SegmentWriter.open(
                 store, probe, new SecureRandom().nextLong(), System.currentTimeMillis());
     }
 

@@ -14,7 +14,7 @@ import dev.dunlin.backup.load.Input;
 import dev.dunlin.backup.load.LogReplay;
 import dev.dunlin.backup.load.Replay;
 import dev.dunlin.backup.load.SlotLoad;
-import dev.dunlin.backup.log.ChangedKeys;
+import dev.dunlin.backup.log.KeysOfWrite;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
@@ -292,7 +292,7 @@ public final class PointInTime implements Input, Closeable {
             return false;
         }
         for (byte[] key : undo.writes.keysOf(write)) {
-            for (int database : ChangedKeys.databases(write.database(), write.words())) {
+            for (int database : KeysOfWrite.databases(write.database(), write.words())) {
                 log.saveForUndo(database, key);
             }
         }

@@ -3,8 +3,8 @@ package dev.dunlin.backup.archive;
 
 import dev.dunlin.backup.feed.Write;
 import dev.dunlin.backup.load.KeyPattern;
-import dev.dunlin.backup.log.ChangedKeys;
 import dev.dunlin.backup.log.CommandText;
+import dev.dunlin.backup.log.KeysOfWrite;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -34,7 +34,7 @@ public record WriteFilter(@Nullable KeyPattern keys, Set<String> commands) {
     List<byte[]> keysOf(Write write) {
         return write instanceof Write.OnSlots
                 ? List.of()
-                : ChangedKeys.of(write.words()).stream()
+                : KeysOfWrite.of(write.words()).stream()
                         .filter(key -> keys == null || keys.matches(key))
                         .toList();
     }

@@ -30,7 +30,7 @@ public final class Comparison {
     private final Progress progress;
     private final ReadRate rate;
     private final Findings findings;
-    private final CoverageRules coverage = new CoverageRules();
+    private final ScanOrderRules coverage = new ScanOrderRules();
     private final Set<Advice> warnings = new LinkedHashSet<>();
     private long keys;
 
@@ -56,7 +56,7 @@ public final class Comparison {
         progress.begin("comparing", 2 * sourceKeys(pairs));
         try (Readers ofSource = readers(source, false);
                 Readers ofCopy = readers(copy, ofReplicas)) {
-            Optional<CoverageRules.Task> task = coverage.next(pairs);
+            Optional<ScanOrderRules.Task> task = coverage.next(pairs);
             while (task.isPresent() && !findings.isFull()) {
                 ShardPass pass = scan(task.get(), ofSource, ofCopy);
                 pairs = afterScan(task.get(), pass, pairs);
@@ -105,7 +105,7 @@ public final class Comparison {
     }
 
     /// {@return null if a node or a connection has failed}
-    private @Nullable ShardPass scan(CoverageRules.Task task, Readers ofSource, Readers ofCopy)
+    private @Nullable ShardPass scan(ScanOrderRules.Task task, Readers ofSource, Readers ofCopy)
             throws IOException {
         try {
             var pass =
@@ -133,7 +133,7 @@ public final class Comparison {
 
     /// {@return the pairs as they are now}
     private List<CopyPair> afterScan(
-            CoverageRules.Task task, @Nullable ShardPass pass, List<CopyPair> before)
+            ScanOrderRules.Task task, @Nullable ShardPass pass, List<CopyPair> before)
             throws IOException {
         if (pass != null && (findings.isFull() || pass.isLagging())) {
             keys += pass.keys(task.slots());

@@ -80,7 +80,7 @@ final class NodeReader implements Closeable {
     void prepare(boolean asReplica) throws IOException {
         long beforeMs = System.currentTimeMillis();
         ServerInfo info = link.link().info();
-        long serverMs = LogPosition.of(info).timeMs();
+        long serverMs = NodePosition.of(info).timeMs();
         clockOffsetMs =
                 serverMs == 0
                         ? 0

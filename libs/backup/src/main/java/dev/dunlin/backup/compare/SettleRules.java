@@ -35,7 +35,7 @@ final class SettleRules {
     /// One side of a look.
     ///
     /// @param position from before the reading
-    record Side(LogPosition position, Reading reading) {}
+    record Side(NodePosition position, Reading reading) {}
 
     /// @param reason why it is undecided; else empty
     record Verdict(Outcome outcome, Set<Aspect> aspects, String reason) {}

@@ -42,7 +42,7 @@ final class ShardPass {
 
     private record Readings(List<Reading> source, List<Reading> copy, long horizonMs) {}
 
-    private final CoverageRules.Task task;
+    private final ScanOrderRules.Task task;
     private final Nodes source;
     private final Nodes copy;
     private final CompareOptions options;
@@ -60,7 +60,7 @@ final class ShardPass {
     private int laggingKeys;
 
     ShardPass(
-            CoverageRules.Task task,
+            ScanOrderRules.Task task,
             Nodes source,
             Nodes copy,
             CompareOptions options,
@@ -263,8 +263,8 @@ final class ShardPass {
 
     private void look(int database, List<Suspect> due) throws IOException {
         List<String> keys = due.stream().map(Suspect::key).toList();
-        List<LogPosition> ofSource = source.ask(keys, ShardPass::positions);
-        List<LogPosition> ofCopy = copy.ask(keys, ShardPass::positions);
+        List<NodePosition> ofSource = source.ask(keys, ShardPass::positions);
+        List<NodePosition> ofCopy = copy.ask(keys, ShardPass::positions);
         long nowMs = steadyMs();
         Readings both = read(database, keys);
         for (int i = 0; i < due.size(); i++) {
@@ -283,9 +283,9 @@ final class ShardPass {
         }
     }
 
-    private static List<LogPosition> positions(NodeReader node, List<String> keys)
+    private static List<NodePosition> positions(NodeReader node, List<String> keys)
             throws IOException {
-        return Collections.nCopies(keys.size(), LogPosition.of(node.info()));
+        return Collections.nCopies(keys.size(), NodePosition.of(node.info()));
     }
 
     private void report(

@@ -63,12 +63,12 @@ public final class ClusterWatch implements Closeable {
         return servers;
     }
 
-    public ClusterReport report() {
+    public PrimaryReports report() {
         List<NodeReport> recent =
                 reports.values().stream()
                         .filter(node -> System.nanoTime() - node.askedNs() < AGE_MAX.toNanos())
                         .toList();
-        return ClusterReport.of(
+        return PrimaryReports.of(
                 recent,
                 Stream.concat(Stream.ofNullable(seedFailure), failures.values().stream())
                         .min(Comparator.comparing(BackupException::mayPass))
@@ -78,14 +78,14 @@ public final class ClusterWatch implements Closeable {
     /// {@return a report in which each slot has a primary, as of this call or later}
     ///
     /// @throws BackupException after the cluster's retry timeout, or at once if waiting cannot help
-    public ClusterReport awaitWhole(Progress progress) throws IOException {
+    public PrimaryReports awaitWhole(Progress progress) throws IOException {
         return servers.withRetries(progress, this::awaitWholeBriefly);
     }
 
     /// Same, for a command that runs until it is stopped. It gives up only if no seed can be reached, which may be a mistake in the options.
     ///
     /// @return empty if it is stopped first
-    public Optional<ClusterReport> awaitWholeUnless(
+    public Optional<PrimaryReports> awaitWholeUnless(
             BooleanSupplier stopped, Progress progress, Notices notices) throws IOException {
         long beganNs = System.nanoTime();
         while (!stopped.getAsBoolean()) {
@@ -104,10 +104,10 @@ public final class ClusterWatch implements Closeable {
     }
 
     /// Same as [#awaitWhole], but it gives up after a few seconds.
-    public ClusterReport awaitWholeBriefly() throws IOException {
+    public PrimaryReports awaitWholeBriefly() throws IOException {
         long beganNs = System.nanoTime();
         while (true) {
-            ClusterReport report = report();
+            PrimaryReports report = report();
             if (report.problem() != null && !report.problem().mayPass()) {
                 throw report.problem();
             }
@@ -127,7 +127,7 @@ public final class ClusterWatch implements Closeable {
     }
 
     /// Same, but until each node has had the time to answer or to fail. A first TLS handshake can take seconds.
-    public ClusterReport awaitAnswers() throws IOException {
+    public PrimaryReports awaitAnswers() throws IOException {
         long beganNs = System.nanoTime();
         while (true) {
             try {

@@ -104,7 +104,7 @@ public final class Follower implements Closeable {
         }
     }
 
-    private void findFeeds(ClusterReport report) {
+    private void findFeeds(PrimaryReports report) {
         Map<String, NodeReport> now = new HashMap<>(report.feeds());
         now.values().removeIf(primary -> !sink.accepts(primary.state()));
         if (!report.isWhole() || !now.keySet().equals(primaries.keySet())) {

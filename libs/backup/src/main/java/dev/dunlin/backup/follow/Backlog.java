@@ -3,7 +3,7 @@ package dev.dunlin.backup.follow;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.backup.server.Tracking;
+import dev.dunlin.backup.server.TrackingLink;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
 import java.io.Closeable;
@@ -12,8 +12,8 @@ import java.io.IOException;
 /// What one shard has announced since the present round began. A round takes all of it at once, so a later announcement always waits for
 /// the next round, even if this one has not yet copied the name.
 ///
-/// Thread: that of the [Tracking] adds, and any other takes.
-public final class Backlog implements Tracking.Listener, Closeable {
+/// Thread: that of the [TrackingLink] adds, and any other takes.
+public final class Backlog implements TrackingLink.Listener, Closeable {
     /// The work of one round.
     ///
     /// @param flushed whether any database was emptied

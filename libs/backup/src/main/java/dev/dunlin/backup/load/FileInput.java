@@ -241,7 +241,7 @@ public final class FileInput implements Input {
                                     : new ByteRange(0, part.bytes());
                     if (block.markRedisJson(ofRedis) && !warnedOfJson) {
                         warnedOfJson = true;
-                        log.lose(Losses.Kind.JSON_RESULTS);
+                        log.lose(LoadLosses.Kind.JSON_RESULTS);
                         progress.note("warning: " + path + " " + RedisJsonMark.WARNING);
                     }
                     while (block.nextCommand()) {
@@ -268,7 +268,7 @@ public final class FileInput implements Input {
                 throw damaged(part.path(), "it ends within a command");
             }
             warned = true;
-            log.lose(Losses.Kind.LAST_COMMAND);
+            log.lose(LoadLosses.Kind.LAST_COMMAND);
             progress.note(
                     "warning: "
                             + part.path()

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
-import dev.dunlin.backup.log.ChangedKeys;
 import dev.dunlin.backup.log.CommandText;
+import dev.dunlin.backup.log.KeysOfWrite;
 import dev.dunlin.backup.log.LoggedCommand;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
@@ -63,7 +63,7 @@ final class KeySample {
             step++;
         } else if (LoggedCommand.of(name, command) == LoggedCommand.KEYS) {
             step++;
-            List<byte[]> keys = ChangedKeys.of(command);
+            List<byte[]> keys = KeysOfWrite.of(command);
             for (int i = 0; i < keys.size(); i++) {
                 boolean deleted =
                         name.equals("DEL")

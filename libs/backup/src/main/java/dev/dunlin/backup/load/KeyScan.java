@@ -11,9 +11,9 @@ import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.source.BudgetedLink;
+import dev.dunlin.backup.source.DumpSizes;
 import dev.dunlin.backup.source.PartSize;
 import dev.dunlin.backup.source.ReadBudgetRules;
-import dev.dunlin.backup.source.ReplySizes;
 import dev.dunlin.backup.source.ValueSizes;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.formats.rdb.PayloadFile;
@@ -68,13 +68,13 @@ final class KeyScan {
     private final Link link;
     private final ValueSizes sizes;
     private final PartSize unsized;
-    private final ReplySizes replies;
+    private final DumpSizes replies;
     private String ttlCommand = "";
     private int selected;
     private int written = -1;
 
     /// @param replies may come from an earlier connection to the server
-    KeyScan(BudgetedLink source, ReplySizes replies) {
+    KeyScan(BudgetedLink source, DumpSizes replies) {
         this.replies = replies;
         this.source = source;
         this.link = source.link();

@@ -3,7 +3,7 @@ package dev.dunlin.backup.load;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.backup.configuration.StoredLibraries;
+import dev.dunlin.backup.configuration.LibraryRestorer;
 import dev.dunlin.backup.load.MemoryCheck.Purpose;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
@@ -134,9 +134,9 @@ public final class Load {
             Approval approval)
             throws IOException {
         Target target = target();
-        Hold hold = options.merges() ? null : new Hold(target, progress);
+        RestoreHold hold = options.merges() ? null : new RestoreHold(target, progress);
         boolean holds = hold != null && hold.isPossible();
-        Hold.requireNone(target, holds ? options.slots().set() : SlotSet.EMPTY);
+        RestoreHold.requireNone(target, holds ? options.slots().set() : SlotSet.EMPTY);
         if (hold != null) {
             announce(hold, target);
         }
@@ -158,13 +158,13 @@ public final class Load {
         confirm(pass);
         if (holds) {
             state = State.SLOTS_HELD;
-            Hold.release(servers, pass.target().shards(), pass.target().serial(), progress);
+            RestoreHold.release(servers, pass.target().shards(), pass.target().serial(), progress);
         }
         state = State.COMPLETE;
         return pass.tally();
     }
 
-    private void announce(Hold hold, Target target) {
+    private void announce(RestoreHold hold, Target target) {
         if (!hold.isPossible() && target.isCluster()) {
             progress.note(
                     "warning: clients see the keys arrive, because the slots cannot be held. That takes Dunlin nodes, and the right +cluster|durability");
@@ -303,14 +303,14 @@ public final class Load {
     /// Reads all inputs to their end without writing.
     Checked check(Target target, List<? extends Input> inputs, Approval approval)
             throws IOException {
-        Hold.requireNone(target, SlotSet.EMPTY);
+        RestoreHold.requireNone(target, SlotSet.EMPTY);
         return check(target, inputs, List.of(), Purpose.COPY, approval);
     }
 
     /// Same, if the later writes of the source are copied too.
     Checked checkToFollow(Target target, List<? extends Input> inputs, Approval approval)
             throws IOException {
-        Hold.requireNone(target, SlotSet.EMPTY);
+        RestoreHold.requireNone(target, SlotSet.EMPTY);
         return check(target, inputs, List.of(), Purpose.COPY_WITH_WRITES, approval);
     }
 
@@ -337,7 +337,7 @@ public final class Load {
                                         progress.note(
                                                 "warning: a value is repaired: "
                                                         + repair.message()),
-                                new Losses()));
+                                new LoadLosses()));
         var phase = begin("checking", all);
         var sample = new KeySample(KeySample.KEYS_MAX);
         List<DryRunOutput> dryRuns =
@@ -356,7 +356,7 @@ public final class Load {
                             return dryRun;
                         });
         trial.tally().omissions().all().forEach(omission -> warnOfOmission(omission.text()));
-        if (trial.tally().losses().has(Losses.Kind.PENDING_ENTRIES)) {
+        if (trial.tally().losses().has(LoadLosses.Kind.PENDING_ENTRIES)) {
             progress.note(INEXACT_STREAMS);
         }
         List<SlotSet> slots = dryRuns.stream().map(DryRunOutput::slots).toList();
@@ -432,8 +432,8 @@ public final class Load {
     /// Same as [#prepare], and holds the slots first.
     private Pass prepareHeld(Pass trial) throws IOException {
         Target open = target();
-        Hold.requireNone(open, options.slots().set());
-        var hold = new Hold(open, progress);
+        RestoreHold.requireNone(open, options.slots().set());
+        var hold = new RestoreHold(open, progress);
         long serial = hold.take(options.slots().set());
         Target target;
         try {
@@ -463,7 +463,7 @@ public final class Load {
         if (options.existing() == LoadOptions.Existing.FLUSH) {
             target.flush();
         }
-        flushesBefore = Flushes.count(target);
+        flushesBefore = TargetFlushes.count(target);
         return new Pass(
                 target,
                 options,
@@ -492,14 +492,15 @@ public final class Load {
                         "raise maxmemory, or add shards");
             }
         }
-        StoredLibraries.reload(servers, pass.target().shards(), progress);
+        LibraryRestorer.reload(servers, pass.target().shards(), progress);
         state = State.TIMES_HELD;
     }
 
     /// Throws if the target has evicted keys, or another client has flushed it.
     void requireKept(Pass pass) throws IOException {
         // A logged command is counted before it is sent, so the target is asked first.
-        if (Flushes.count(pass.target()) > flushesBefore && pass.tally().mayFlush().sum() == 0) {
+        if (TargetFlushes.count(pass.target()) > flushesBefore
+                && pass.tally().mayFlush().sum() == 0) {
             throw new BackupException(
                     BackupException.Kind.PRECONDITION,
                     "another client has sent FLUSHALL, FLUSHDB or SWAPDB to the target",
@@ -518,7 +519,7 @@ public final class Load {
     }
 
     void noteEvicted(Pass pass, long keys) {
-        pass.tally().losses().add(Losses.Kind.EVICTED_KEYS, Long.toString(keys));
+        pass.tally().losses().add(LoadLosses.Kind.EVICTED_KEYS, Long.toString(keys));
         progress.note("warning: " + keys + " keys were evicted to make room");
     }
 

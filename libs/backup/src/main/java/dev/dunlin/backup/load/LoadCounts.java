@@ -31,13 +31,13 @@ public record LoadCounts(
         Consumer<Repair> onRepair,
         LongAdder crossSlot,
         Omissions omissions,
-        Losses losses) {
+        LoadLosses losses) {
     LoadCounts() {
-        this(_ -> {}, _ -> {}, new Losses());
+        this(_ -> {}, _ -> {}, new LoadLosses());
     }
 
     /// @param onOmission gets each kind of omission when it first occurs
-    LoadCounts(Consumer<String> onOmission, Consumer<Repair> onRepair, Losses losses) {
+    LoadCounts(Consumer<String> onOmission, Consumer<Repair> onRepair, LoadLosses losses) {
         this(
                 new LongAdder(),
                 new LongAdder(),

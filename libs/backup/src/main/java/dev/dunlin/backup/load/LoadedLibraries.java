@@ -111,7 +111,7 @@ final class LoadedLibraries {
     /// @param libraries those of each input, in the same order
     /// @param losses gets the names of those libraries
     static Collection<String> conflicts(
-            List<String> inputs, List<LoadedLibraries> libraries, Losses losses) {
+            List<String> inputs, List<LoadedLibraries> libraries, LoadLosses losses) {
         Map<String, Integer> firstInput = new HashMap<>();
         Map<String, String> warnings = new TreeMap<>();
         for (int i = 0; i < inputs.size(); i++) {
@@ -132,7 +132,7 @@ final class LoadedLibraries {
                 }
             }
         }
-        warnings.keySet().forEach(name -> losses.add(Losses.Kind.LIBRARY_VERSIONS, name));
+        warnings.keySet().forEach(name -> losses.add(LoadLosses.Kind.LIBRARY_VERSIONS, name));
         return warnings.values();
     }
 }

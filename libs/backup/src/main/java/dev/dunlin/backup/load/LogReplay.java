@@ -41,7 +41,7 @@ public final class LogReplay {
     private final Pass pass;
     private final Input input;
     private final Output out;
-    private final Transaction transaction;
+    private final LoggedTransaction transaction;
     private int database;
     private boolean ofValkey;
     private @Nullable EarlierValues earlier;
@@ -54,7 +54,7 @@ public final class LogReplay {
         this.pass = pass;
         this.input = input;
         this.out = out;
-        this.transaction = new Transaction(pass, out);
+        this.transaction = new LoggedTransaction(pass, out);
         this.database = pass.database(0);
     }
 
@@ -63,7 +63,7 @@ public final class LogReplay {
     }
 
     /// Says that the result of this input may differ from that on its source.
-    void lose(Losses.Kind kind) {
+    void lose(LoadLosses.Kind kind) {
         pass.tally().losses().add(kind, input.name());
     }
 
@@ -151,7 +151,7 @@ public final class LogReplay {
         if (pass.options().database() != null && crossesDatabases(name, command)) {
             throw refused(command, "involves another database than that of --database");
         }
-        if (Flushes.COMMANDS.contains(name) || SCRIPTS.contains(name)) {
+        if (TargetFlushes.COMMANDS.contains(name) || SCRIPTS.contains(name)) {
             pass.tally().mayFlush().increment();
         }
         LoggedCommand meaning = LoggedCommand.of(name, command);

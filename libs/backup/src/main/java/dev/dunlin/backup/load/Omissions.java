@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// What a load leaves out because the target cannot store it, by kind. All other differences are [Losses].
+/// What a load leaves out because the target cannot store it, by kind. All other differences are [LoadLosses].
 ///
 /// Thread: any.
 public final class Omissions {

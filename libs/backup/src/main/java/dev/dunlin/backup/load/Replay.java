@@ -77,15 +77,15 @@ public final class Replay {
                         pass.target()::hasCommand,
                         pass.target()::requestLimit,
                         WHOLE_STREAM_BYTES_MAX,
-                        () -> lose(Losses.Kind.PENDING_ENTRIES, presentKey));
+                        () -> lose(LoadLosses.Kind.PENDING_ENTRIES, presentKey));
     }
 
-    private void lose(Losses.Kind kind, byte[] key) {
+    private void lose(LoadLosses.Kind kind, byte[] key) {
         pass.tally().losses().add(kind, CommandText.escaped(key, KeyCount.NAME_BYTES_MAX));
     }
 
     /// Takes what was lost on the way into the input.
-    void inherit(Losses earlier) {
+    void inherit(LoadLosses earlier) {
         pass.tally().losses().addAll(earlier);
     }
 
@@ -117,7 +117,7 @@ public final class Replay {
                         new RdbLimits(
                                 RdbLimits.STRING_BYTES_MAX, Integer.MAX_VALUE, verify, newer));
         reader.onRepair(repair -> {
-            lose(Losses.Kind.REPAIRS, repair.key());
+            lose(LoadLosses.Kind.REPAIRS, repair.key());
             pass.tally().onRepair().accept(repair);
         });
         reader.keepPayloads(ValueRebuild.PAYLOAD_BYTES_MAX);
@@ -279,7 +279,7 @@ public final class Replay {
         List<byte[]> words = ValueCommands.arrays(command);
         if (name.equals("HPEXPIREAT")
                 && Long.parseLong(CommandText.word(words, 2)) > FIELD_TIME_MAX_MS) {
-            lose(Losses.Kind.LATE_FIELD_TTLS, presentKey);
+            lose(LoadLosses.Kind.LATE_FIELD_TTLS, presentKey);
             words.set(2, Long.toString(FIELD_TIME_MAX_MS).getBytes(US_ASCII));
         }
         keys.send(pass.timed(words));

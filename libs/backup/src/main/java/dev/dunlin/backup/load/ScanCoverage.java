@@ -42,22 +42,22 @@ final class ScanCoverage {
                 info,
                 link.attempt("FUNCTION", "DUMP") instanceof Link.Refusal refusal
                         && !link.error("FUNCTION DUMP", refusal).mayPass()
-                        && CoverageRules.hidesFunctions(info, refusal.text()));
+                        && ScanCoverageRules.hidesFunctions(info, refusal.text()));
     }
 
     /// Adds what the scan lacks to the losses. {@return the error for the user, if that includes keys}
     ///
     /// @param trial has read the result of the scan
     Optional<BackupException> check(Pass trial) throws IOException {
-        Losses losses = trial.tally().losses();
+        LoadLosses losses = trial.tally().losses();
         long reported = 0;
         for (Server server : servers) {
             reported += keys(server.info, trial);
             if (server.hidesFunctions && trial.options().takesFunctions()) {
-                losses.add(Losses.Kind.HIDDEN_FUNCTIONS, server.shard.address().toString());
+                losses.add(LoadLosses.Kind.HIDDEN_FUNCTIONS, server.shard.address().toString());
             }
         }
-        if (!CoverageRules.isFarFewer(trial.tally().entries().sum(), reported)) {
+        if (!ScanCoverageRules.isFarFewer(trial.tally().entries().sum(), reported)) {
             return Optional.empty();
         }
         // Short-lived keys vanish between SCAN and DUMP, so only the number of names proves it.
@@ -78,10 +78,10 @@ final class ScanCoverage {
             found += countNames(link, database);
         }
         long reported = Math.min(keys(before, trial), keys(link.info(), trial));
-        if (!CoverageRules.isFarFewer(found, reported)) {
+        if (!ScanCoverageRules.isFarFewer(found, reported)) {
             return Optional.empty();
         }
-        trial.tally().losses().add(Losses.Kind.UNSCANNED_KEYS, link.address().toString());
+        trial.tally().losses().add(LoadLosses.Kind.UNSCANNED_KEYS, link.address().toString());
         return Optional.of(
                 new BackupException(
                         BackupException.Kind.PRECONDITION,

@@ -45,7 +45,7 @@ final class ShardFollower implements Closeable {
     private final Progress progress;
     private final boolean continues;
     private @Nullable PayloadSpool download;
-    private @Nullable ShardCopy copy;
+    private @Nullable CopiedKeys copy;
     private byte[] downloadedFunctions = {};
 
     /// @param followedIds the replication ids of the primaries whose keys were copied before
@@ -135,7 +135,7 @@ final class ShardFollower implements Closeable {
         }
     }
 
-    private ShardCopy copy(Pass pass, KeySet copied) throws IOException {
+    private CopiedKeys copy(Pass pass, KeySet copied) throws IOException {
         if (copy == null) {
             Replay.Watcher watcher =
                     entry ->
@@ -143,15 +143,15 @@ final class ShardFollower implements Closeable {
                                     entry.db(),
                                     new String(entry.key(), ISO_8859_1),
                                     FollowRules.changesSilently(entry.value()));
-            copy = open.add(new ShardCopy(pass, shard(), copied, scratch, watcher));
+            copy = open.add(new CopiedKeys(pass, shard(), copied, scratch, watcher));
         }
         return copy;
     }
 
     Round round(Pass pass, KeySet copied, RoundRules.Scope scope) throws IOException {
-        ShardCopy target = copy(pass, copied);
+        CopiedKeys target = copy(pass, copied);
         if (!isScanned() && !continues) {
-            ShardCopy.Swept found = target.countVanished(source.keys());
+            CopiedKeys.Swept found = target.countVanished(source.keys());
             FollowRules.requireCopiedKeys(shard(), found.copies(), found.vanished());
         }
         RoundRules.Round round = rules.round(new Copies(pass, target), scope);
@@ -172,9 +172,9 @@ final class ShardFollower implements Closeable {
 
     private final class Copies implements RoundRules.Target {
         private final Pass pass;
-        private final ShardCopy target;
+        private final CopiedKeys target;
 
-        Copies(Pass pass, ShardCopy target) {
+        Copies(Pass pass, CopiedKeys target) {
             this.pass = pass;
             this.target = target;
         }
@@ -198,7 +198,7 @@ final class ShardFollower implements Closeable {
 
         @Override
         public Set<Integer> sweep(IntPredicate databases) throws IOException {
-            ShardCopy.Swept swept = target.deleteVanished(source.keys(), databases);
+            CopiedKeys.Swept swept = target.deleteVanished(source.keys(), databases);
             if (swept.vanished() > 0) {
                 progress.note(
                         "deleted the copies of keys that "

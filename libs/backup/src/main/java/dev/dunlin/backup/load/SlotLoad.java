@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
-import dev.dunlin.backup.configuration.StoredLibraries;
+import dev.dunlin.backup.configuration.LibraryRestorer;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Link;
@@ -107,7 +107,8 @@ public final class SlotLoad {
 
     /// {@return whether the nodes that get the slots, and their replicas, keep a log from their clients}
     private boolean hidesLog() throws IOException {
-        return new Hold(new Target(servers, planned, Target.Scope.of(hold.slots())), progress)
+        return new RestoreHold(
+                        new Target(servers, planned, Target.Scope.of(hold.slots())), progress)
                 .hidesLog();
     }
 
@@ -175,7 +176,7 @@ public final class SlotLoad {
         } else {
             noteOrigins(shards, !log.isEmpty());
         }
-        StoredLibraries.reload(servers, shards, progress);
+        LibraryRestorer.reload(servers, shards, progress);
         return pass.tally();
     }
 
@@ -213,7 +214,7 @@ public final class SlotLoad {
 
     /// Lets clients use the slots.
     public void release() throws IOException {
-        Hold.release(servers, planned, hold.serial(), progress);
+        RestoreHold.release(servers, planned, hold.serial(), progress);
     }
 
     private List<Shard> owners() throws IOException {

@@ -8,8 +8,8 @@ import dev.dunlin.backup.run.Resources;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
+import dev.dunlin.backup.source.DumpSizes;
 import dev.dunlin.backup.source.ReadBudget;
-import dev.dunlin.backup.source.ReplySizes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -69,7 +69,7 @@ record SourceScan(List<PayloadSpool> inputs, Verdict verdict, String server) {
         // The server may have closed an idle connection.
         try (Link link = part.link.isAlive() ? part.link : source.connect(part.shard.address())) {
             return part.spool.fill(rdb ->
-                    new KeyScan(budget.limit(link), new ReplySizes())
+                    new KeyScan(budget.limit(link), new DumpSizes())
                             .dumpAll(part.before, rdb, progress));
         }
     }

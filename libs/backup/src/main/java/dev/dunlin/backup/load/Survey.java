@@ -8,7 +8,7 @@ import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
-import dev.dunlin.backup.server.Tracking;
+import dev.dunlin.backup.server.TrackingLink;
 import dev.dunlin.backup.source.BudgetedLink;
 import dev.dunlin.backup.source.ReadBudget;
 import dev.dunlin.base.advice.AdvisedCommand;
@@ -154,7 +154,7 @@ public final class Survey {
     private void checkTracking(Servers source, Shard shard) throws IOException {
         try (Link link = source.connect(shard.address())) {
             BudgetedLink limited = budget.limit(link);
-            Tracking.subscribe(link);
+            TrackingLink.subscribe(link);
             limited.checkRoomForTracking();
         } catch (BackupException e) {
             noTracking =

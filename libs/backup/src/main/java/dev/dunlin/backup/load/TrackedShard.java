@@ -12,10 +12,10 @@ import dev.dunlin.backup.run.Resources;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
-import dev.dunlin.backup.server.Tracking;
+import dev.dunlin.backup.server.TrackingLink;
 import dev.dunlin.backup.source.BudgetedLink;
+import dev.dunlin.backup.source.DumpSizes;
 import dev.dunlin.backup.source.ReadBudget;
-import dev.dunlin.backup.source.ReplySizes;
 import dev.dunlin.base.cluster.Info;
 import java.io.Closeable;
 import java.io.IOException;
@@ -30,9 +30,9 @@ final class TrackedShard implements RoundRules.Source, Closeable {
     private final Shard shard;
     private final Resources open = new Resources();
     private final CounterReader counters = new CounterReader();
-    private final ReplySizes replies = new ReplySizes();
+    private final DumpSizes replies = new DumpSizes();
     private final Backlog backlog;
-    private final Tracking tracking;
+    private final TrackingLink tracking;
     private Link link;
     private KeyScan keys;
 
@@ -45,7 +45,7 @@ final class TrackedShard implements RoundRules.Source, Closeable {
             backlog = open.add(new Backlog(shard.slots(), NameSet.Storage.in(scratch)));
             Link announcing = open.add(source.connect(shard.address()));
             FollowRules.requirePrimary(shard, announcing.info());
-            tracking = open.add(Tracking.start(announcing, backlog, progress));
+            tracking = open.add(TrackingLink.start(announcing, backlog, progress));
             link = source.connect(shard.address());
             keys = scanOver(link);
         } catch (IOException e) {

@@ -6,6 +6,6 @@ public enum Verdict {
     EXACT,
     /// The source does not show whether it was written to.
     UNKNOWN,
-    /// The source was written to, or there are [Losses].
+    /// The source was written to, or there are [LoadLosses].
     INEXACT
 }

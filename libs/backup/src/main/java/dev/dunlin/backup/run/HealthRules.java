@@ -112,11 +112,11 @@ final class HealthRules {
         return Optional.ofNullable(raised.remove(name));
     }
 
-    Health health(long nowMs) {
+    FollowerState health(long nowMs) {
         boolean live = nowMs - activeMs < HUNG_MS;
         if (isStalled(nowMs)) {
             Problem cause = cause().orElse(UNKNOWN);
-            return new Health(
+            return new FollowerState(
                     State.STALLED,
                     cause.sentence(),
                     withRaised(Stream.of(cause)),
@@ -124,7 +124,7 @@ final class HealthRules {
                     errors,
                     live);
         }
-        return new Health(
+        return new FollowerState(
                 state,
                 state == State.STARTING ? cause().map(Problem::sentence).orElse(detail) : detail,
                 withRaised(

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// Takes the progress and the problems of a command that runs until it is stopped, for its log and its [Health].
+/// Takes the progress and the problems of a command that runs until it is stopped, for its log and its [FollowerState].
 /// The log repeats a lasting problem only now and then.
 ///
 /// A follower has stalled unless it keeps calling [#advanced], [#preparing] or [#waiting].
@@ -138,7 +138,7 @@ public final class Notices {
         var _ = rules.clear(name);
     }
 
-    public synchronized Health health() {
+    public synchronized FollowerState health() {
         return rules.health(nowMs());
     }
 

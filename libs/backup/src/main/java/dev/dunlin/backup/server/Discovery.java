@@ -11,8 +11,8 @@ import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.discovery.Candidate;
 import dev.dunlin.base.discovery.KnownCluster;
 import dev.dunlin.base.discovery.Leads;
-import dev.dunlin.base.discovery.NodeView;
 import dev.dunlin.base.discovery.SearchRules;
+import dev.dunlin.base.discovery.ServerView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,7 +125,7 @@ public final class Discovery {
     }
 
     private boolean isUnchanged(Candidate known, Servers servers) {
-        NodeView then = known.view();
+        ServerView then = known.view();
         if (then.nodes().isEmpty()) {
             return given.size() == 1;
         }
@@ -136,7 +136,7 @@ public final class Discovery {
             Map<String, String> now = servers.ask(known.address(), SeedQuestions::clusterInfo);
             return (expectedId.isEmpty() || expectedId.equals(known.clusterId()))
                     && ClusterIdentity.of(now).equals(then.identity())
-                    && !NodeView.isDeclaredLost(now)
+                    && !ServerView.isDeclaredLost(now)
                     && knownNodeCount(now) == knownNodeCount(then.clusterInfo());
         } catch (IOException _) {
             // The search reports it, unless another node answers.
@@ -197,7 +197,7 @@ public final class Discovery {
     }
 
     /// What a seed has answered comes first, because the user has named it, and a failure that will not pass comes before one that may.
-    private IOException failure(List<NodeView> answers, Map<HostPort, IOException> failures) {
+    private IOException failure(List<ServerView> answers, Map<HostPort, IOException> failures) {
         var reasons = new ArrayList<IOException>();
         for (HostPort seed : given) {
             Stream.ofNullable(failures.get(seed)).forEach(reasons::add);

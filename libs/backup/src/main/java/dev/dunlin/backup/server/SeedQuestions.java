@@ -4,8 +4,8 @@ package dev.dunlin.backup.server;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
-import dev.dunlin.base.discovery.NodeView;
 import dev.dunlin.base.discovery.SearchRules;
+import dev.dunlin.base.discovery.ServerView;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ final class SeedQuestions implements SearchRules.Network, AutoCloseable {
 
     private final Parallel.Task<HostPort, Link> connect;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    private final Map<HostPort, CompletableFuture<NodeView>> questions = new HashMap<>();
+    private final Map<HostPort, CompletableFuture<ServerView>> questions = new HashMap<>();
     private final Map<HostPort, IOException> failures = new LinkedHashMap<>();
     private final boolean onlyNodes;
     private boolean patient;
@@ -56,9 +56,9 @@ final class SeedQuestions implements SearchRules.Network, AutoCloseable {
     }
 
     @Override
-    public Optional<NodeView> ask(HostPort address) {
+    public Optional<ServerView> ask(HostPort address) {
         try {
-            CompletableFuture<NodeView> question = question(address);
+            CompletableFuture<ServerView> question = question(address);
             return Optional.of(
                     patient
                             ? question.get()
@@ -77,16 +77,17 @@ final class SeedQuestions implements SearchRules.Network, AutoCloseable {
     }
 
     @Override
-    public List<NodeView> askPeers(NodeView node, List<HostPort> peers, SearchRules.Enough enough) {
+    public List<ServerView> askPeers(
+            ServerView node, List<HostPort> peers, SearchRules.Enough enough) {
         int asked = patient ? peers.size() : Math.min(peers.size(), BRIEF_PEERS_MAX);
-        var answers = new LinkedBlockingQueue<Optional<NodeView>>(asked);
+        var answers = new LinkedBlockingQueue<Optional<ServerView>>(asked);
         for (HostPort peer : peers.subList(0, asked)) {
             var _ =
                     question(peer)
                             .whenComplete((view, _) -> answers.add(Optional.ofNullable(view)));
         }
         long deadlineNs = System.nanoTime() + (patient ? PEER_WAIT : BRIEF_WAIT).toNanos();
-        var views = new ArrayList<NodeView>();
+        var views = new ArrayList<ServerView>();
         try {
             for (int left = asked; left > 0 && !enough.test(views, views.size() + left); left--) {
                 var answer = answers.poll(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
@@ -100,11 +101,11 @@ final class SeedQuestions implements SearchRules.Network, AutoCloseable {
         return views;
     }
 
-    private CompletableFuture<NodeView> question(HostPort address) {
+    private CompletableFuture<ServerView> question(HostPort address) {
         return questions.computeIfAbsent(
                 address,
                 _ -> {
-                    var answer = new CompletableFuture<NodeView>();
+                    var answer = new CompletableFuture<ServerView>();
                     threads.execute(() -> {
                         try (Link link = connect.run(address)) {
                             answer.complete(view(address, link));
@@ -116,16 +117,16 @@ final class SeedQuestions implements SearchRules.Network, AutoCloseable {
                 });
     }
 
-    private NodeView view(HostPort address, Link link) throws IOException {
+    private ServerView view(HostPort address, Link link) throws IOException {
         if (onlyNodes) {
             boolean single =
                     link.attempt("CLUSTER", "NODES") instanceof Link.Refusal refusal
                             && refusal.text().startsWith("ERR");
-            return new NodeView(address, single ? List.of() : Servers.nodes(link), Map.of());
+            return new ServerView(address, single ? List.of() : Servers.nodes(link), Map.of());
         }
         return link.info().number("cluster_enabled") == 0
-                ? new NodeView(address, List.of(), Map.of())
-                : new NodeView(address, Servers.nodes(link), clusterInfo(link));
+                ? new ServerView(address, List.of(), Map.of())
+                : new ServerView(address, Servers.nodes(link), clusterInfo(link));
     }
 
     /// {@return nothing if the server refuses the command, as one without cluster mode does}

@@ -50,7 +50,7 @@ public final class Servers implements Closeable {
 
     private final Discovery discovery;
     private volatile boolean second;
-    private volatile CertificateNames names = CertificateNames.ANY;
+    private volatile ServerNames names = ServerNames.ANY;
     private final Duration silenceMax;
     private final String user;
     private final Credentials credentials;
@@ -97,7 +97,7 @@ public final class Servers implements Closeable {
     }
 
     /// Sets which names their certificates must have. Call it before the first connection. {@return this}
-    public Servers requiring(CertificateNames required) {
+    public Servers requiring(ServerNames required) {
         names = required;
         return this;
     }

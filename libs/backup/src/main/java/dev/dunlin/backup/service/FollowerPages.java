@@ -3,7 +3,7 @@ package dev.dunlin.backup.service;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.backup.run.Health;
+import dev.dunlin.backup.run.FollowerState;
 import dev.dunlin.base.http.HttpPages;
 import dev.dunlin.base.service.Problem;
 import dev.dunlin.base.service.ServiceReport;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 ///
 /// Thread: any.
 record FollowerPages(
-        ServiceReport.Service service, Supplier<Health> health, List<Reporter> reporters)
+        ServiceReport.Service service, Supplier<FollowerState> health, List<Reporter> reporters)
         implements HttpPages.Source {
     @Override
     public Optional<String> whyNotLive() {
@@ -28,12 +28,12 @@ record FollowerPages(
 
     @Override
     public Optional<String> whyNotReady() {
-        return Optional.of(health.get()).filter(now -> !now.isReady()).map(Health::detail);
+        return Optional.of(health.get()).filter(now -> !now.isReady()).map(FollowerState::detail);
     }
 
     @Override
     public byte[] metrics() {
-        Health now = health.get();
+        FollowerState now = health.get();
         var page = new StringBuilder();
         family(page, "ready", "Whether /ready answers with 200.").accept("", now.isReady() ? 1 : 0);
         var states = family(page, "state", "1 for the state of the follower.");

@@ -2,7 +2,7 @@
 package dev.dunlin.backup.service;
 
 import dev.dunlin.backup.run.BackupException;
-import dev.dunlin.backup.run.Health;
+import dev.dunlin.backup.run.FollowerState;
 import dev.dunlin.backup.run.Notices;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a follower: retries its start, and passes its [Health] on to the nodes, the HTTP port and systemd.
+/// Runs a follower: retries its start, and passes its [FollowerState] on to the nodes, the HTTP port and systemd.
 ///
 /// Thread: the one that calls [#run]. Any thread may call [#stop].
 public final class FollowerService {
@@ -165,7 +165,7 @@ public final class FollowerService {
     }
 
     private ServiceReport report() {
-        Health health = notices.health();
+        FollowerState health = notices.health();
         return new ServiceReport(
                 service,
                 process,

@@ -3,7 +3,7 @@ package dev.dunlin.backup.standby;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.backup.feed.ClusterReport;
+import dev.dunlin.backup.feed.PrimaryReports;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.Fields;
@@ -26,7 +26,7 @@ record Acceptance(long untilMs, long storedMs, PairRules.Side standby) {
     private static final String FIELD = "accepted";
 
     /// {@return what the options of a follower in the standby's region mean}
-    static Acceptance of(StandbyFollower.Options options, ClusterReport standby)
+    static Acceptance of(StandbyFollower.Options options, PrimaryReports standby)
             throws BackupException {
         long storedMs =
                 options.acceptsSource()
@@ -37,11 +37,11 @@ record Acceptance(long untilMs, long storedMs, PairRules.Side standby) {
     }
 
     /// {@return that of a follower in the other region} It gives up nothing, and leaves the stored time as it is.
-    static Acceptance ofRemote(ClusterReport standby) {
+    static Acceptance ofRemote(PrimaryReports standby) {
         return new Acceptance(-1, stored(standby).orElse(-1), PairRules.Side.OTHER);
     }
 
-    private static OptionalLong stored(ClusterReport standby) {
+    private static OptionalLong stored(PrimaryReports standby) {
         return standby.owners().stream()
                 .flatMap(shard -> shard.feed().position().parts().stream())
                 .flatMap(part -> Stream.of(part.cursor().split("[&;]", -1)))

@@ -3,7 +3,7 @@ package dev.dunlin.backup.standby;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.backup.feed.ClusterReport;
+import dev.dunlin.backup.feed.PrimaryReports;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.standby.PairRules.Decision;
 import dev.dunlin.backup.standby.PairRules.RoleChange;
@@ -32,7 +32,7 @@ final class CloneRules {
     /// {@return the decision, without a demotion that this follower must not make} It is called for each decision.
     ///
     /// @param place the address under which this follower reports its own cluster
-    Decision review(Decision decision, ClusterReport own, ClusterReport other, String place)
+    Decision review(Decision decision, PrimaryReports own, PrimaryReports other, String place)
             throws BackupException {
         if (PairRules.roleOf(other).role() != Pairing.Role.ACTIVE) {
             return decision;
@@ -70,7 +70,7 @@ final class CloneRules {
                 : new Decision.Change(rest);
     }
 
-    private Optional<String> doubt(ClusterReport other, boolean ahead) {
+    private Optional<String> doubt(PrimaryReports other, boolean ahead) {
         if (other.owners().stream().anyMatch(shard -> !shard.feed().member().remoteDemotion())) {
             return Optional.of("that has standby-remote-demotion no");
         }

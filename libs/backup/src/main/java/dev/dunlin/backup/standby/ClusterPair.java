@@ -2,9 +2,9 @@
 package dev.dunlin.backup.standby;
 
 import dev.dunlin.backup.configuration.UserCopy;
-import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.ClusterWatch;
 import dev.dunlin.backup.feed.NodeReport;
+import dev.dunlin.backup.feed.PrimaryReports;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.backup.server.Servers;
@@ -38,7 +38,7 @@ final class ClusterPair implements Closeable {
     }
 
     /// Throws if both sides are the same cluster.
-    static void requireApart(ClusterReport own, ClusterReport other) throws BackupException {
+    static void requireApart(PrimaryReports own, PrimaryReports other) throws BackupException {
         if (own.primaries().stream()
                 .anyMatch(node ->
                         other.primaries().stream()
@@ -69,7 +69,7 @@ final class ClusterPair implements Closeable {
     }
 
     /// Makes the shards of one side name the other cluster as their partner, unless they do already.
-    void name(PairRules.Side side, ClusterReport cluster, ClusterReport partner)
+    void name(PairRules.Side side, PrimaryReports cluster, PrimaryReports partner)
             throws IOException {
         store(side, MemberRules.naming(cluster, partner, seeds(side.opposite())));
     }
@@ -110,7 +110,7 @@ final class ClusterPair implements Closeable {
         for (PairRules.Premise premise :
                 changes.stream().flatMap(change -> change.premise().stream()).distinct().toList()) {
             ClusterWatch cluster = at(premise.side());
-            ClusterReport report = cluster.report();
+            PrimaryReports report = cluster.report();
             if (!report.isWhole()) {
                 throw report.notWhole();
             }
@@ -129,7 +129,7 @@ final class ClusterPair implements Closeable {
 
     /// Tells the active shards where the standby is, and up to when it has their writes. {@return false while it lacks slots}
     boolean tellSource(PairRules.Side standby) throws IOException {
-        ClusterReport report = at(standby).report();
+        PrimaryReports report = at(standby).report();
         PairStatus status = PairStatus.of(report);
         if (!report.isWhole() || status.incompleteSlots() > 0) {
             return false;
@@ -154,8 +154,8 @@ final class ClusterPair implements Closeable {
 
     /// Copies users and stored libraries to one side. {@return what has changed}
     List<ConfigItem> copyUsers(PairRules.Side standby) throws IOException {
-        ClusterReport from = at(standby.opposite()).report();
-        ClusterReport to = at(standby).report();
+        PrimaryReports from = at(standby.opposite()).report();
+        PrimaryReports to = at(standby).report();
         if (!from.isWhole() || !to.isWhole()) {
             return List.of();
         }

@@ -3,7 +3,7 @@ package dev.dunlin.backup.standby;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.backup.feed.ClusterReport;
+import dev.dunlin.backup.feed.PrimaryReports;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.SlotSet;
@@ -18,7 +18,8 @@ import java.util.Optional;
 final class HazardRules {
     private HazardRules() {}
 
-    static Optional<Problem> of(PairRules.Decision decision, ClusterReport own, ClusterReport other)
+    static Optional<Problem> of(
+            PairRules.Decision decision, PrimaryReports own, PrimaryReports other)
             throws BackupException {
         return switch (decision) {
             case PairRules.Decision.Follow follow ->
@@ -37,7 +38,7 @@ final class HazardRules {
     }
 
     /// Two clusters without a role are about to become a pair.
-    private static boolean acceptWrites(ClusterReport own, ClusterReport other) {
+    private static boolean acceptWrites(PrimaryReports own, PrimaryReports other) {
         List<Pairing> roles = List.of(PairRules.roleOf(own), PairRules.roleOf(other));
         return own.isWhole()
                 && other.isWhole()

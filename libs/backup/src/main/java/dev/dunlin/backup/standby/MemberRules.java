@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
-import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.NodeReport;
+import dev.dunlin.backup.feed.PrimaryReports;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.Partner;
 import dev.dunlin.base.feed.PartnerAnswer;
@@ -20,7 +20,7 @@ final class MemberRules {
     private MemberRules() {}
 
     /// {@return the id on which all primaries agree; empty if there is none, as during an upgrade}
-    static String idOf(ClusterReport cluster) {
+    static String idOf(PrimaryReports cluster) {
         List<String> ids =
                 cluster.owners().stream()
                         .map(shard -> shard.feed().member().clusterId())
@@ -29,7 +29,7 @@ final class MemberRules {
         return ids.size() == 1 ? ids.getFirst() : "";
     }
 
-    static Partner partnerOf(ClusterReport cluster) {
+    static Partner partnerOf(PrimaryReports cluster) {
         String pair = PairRules.roleOf(cluster).id();
         return cluster.owners().stream()
                 .filter(shard -> shard.pairing().id().equals(pair))
@@ -42,7 +42,7 @@ final class MemberRules {
     }
 
     /// {@return whether a cluster knows the other as its partner}
-    static boolean names(ClusterReport member, ClusterReport candidate) {
+    static boolean names(PrimaryReports member, PrimaryReports candidate) {
         Partner partner = partnerOf(member);
         return partner.isKnown()
                 && candidate.owners().stream()
@@ -51,13 +51,13 @@ final class MemberRules {
     }
 
     /// {@return whether the other may be the partner of a cluster} Nodes of an earlier release cannot say who they are.
-    static boolean admits(ClusterReport member, ClusterReport candidate) {
+    static boolean admits(PrimaryReports member, PrimaryReports candidate) {
         return !partnerOf(member).isKnown()
                 || names(member, candidate)
                 || candidate.owners().stream().noneMatch(shard -> shard.feed().member().aware());
     }
 
-    static boolean arePair(ClusterReport own, ClusterReport other) {
+    static boolean arePair(PrimaryReports own, PrimaryReports other) {
         Pairing mine = PairRules.roleOf(own);
         return mine.isInPair()
                 && mine.id().equals(PairRules.roleOf(other).id())
@@ -68,7 +68,7 @@ final class MemberRules {
     /// {@return the notes after which each shard of a cluster names the other} None until both can say who they are.
     ///
     /// @param seeds those of the other cluster
-    static List<Note> naming(ClusterReport cluster, ClusterReport other, List<String> seeds) {
+    static List<Note> naming(PrimaryReports cluster, PrimaryReports other, List<String> seeds) {
         String id = idOf(other);
         if (!cluster.isWhole() || !other.isWhole() || id.isEmpty() || id.equals(idOf(cluster))) {
             return List.of();
@@ -88,7 +88,7 @@ final class MemberRules {
     /// @param seeds by which the cluster was reached
     /// @param claims whether its own operator has said that the other one is its partner
     static boolean mustBeFenced(
-            ClusterReport cluster, List<String> seeds, boolean claims, ClusterReport other) {
+            PrimaryReports cluster, List<String> seeds, boolean claims, PrimaryReports other) {
         Pairing role = PairRules.roleOf(cluster);
         if (role.isInPair()
                 || !cluster.isWhole()
@@ -105,12 +105,12 @@ final class MemberRules {
                 || seeds.stream().anyMatch(partner.seeds()::contains);
     }
 
-    static boolean asksPartner(ClusterReport cluster) {
+    static boolean asksPartner(PrimaryReports cluster) {
         return cluster.owners().stream().anyMatch(shard -> shard.feed().member().asksPartner());
     }
 
     /// {@return whether a cluster has no role, and all its shards keep clients away because of its partner}
-    static boolean awaitsRole(ClusterReport cluster) {
+    static boolean awaitsRole(PrimaryReports cluster) {
         return !cluster.owners().isEmpty()
                 && PairRules.roleOf(cluster).equals(Pairing.NONE)
                 && cluster.owners().stream().allMatch(MemberRules::awaitsRole);
@@ -122,7 +122,7 @@ final class MemberRules {
                         || (answerOf(shard).isSilence() && shard.feed().member().empty()));
     }
 
-    static boolean isEmpty(ClusterReport cluster) {
+    static boolean isEmpty(PrimaryReports cluster) {
         return cluster.owners().stream().allMatch(shard -> shard.feed().member().empty());
     }
 
@@ -131,7 +131,7 @@ final class MemberRules {
     /// @param enrolls whether the cluster is about to become the standby
     /// @param overdue whether the other cluster has had enough time to answer
     static List<Note> answers(
-            ClusterReport own, ClusterReport other, boolean enrolls, boolean overdue) {
+            PrimaryReports own, PrimaryReports other, boolean enrolls, boolean overdue) {
         if (!own.isWhole() || !PairRules.roleOf(own).equals(Pairing.NONE)) {
             return List.of();
         }
@@ -152,7 +152,8 @@ final class MemberRules {
                 .toList();
     }
 
-    private static PartnerAnswer answerFrom(ClusterReport other, boolean enrolls, boolean overdue) {
+    private static PartnerAnswer answerFrom(
+            PrimaryReports other, boolean enrolls, boolean overdue) {
         Pairing theirs = PairRules.roleOf(other);
         boolean hasData =
                 switch (theirs.role()) {
@@ -170,7 +171,7 @@ final class MemberRules {
         return overdue ? PartnerAnswer.UNREACHED : PartnerAnswer.NOT_ASKED;
     }
 
-    static boolean hasAnswer(ClusterReport cluster, PartnerAnswer answer) {
+    static boolean hasAnswer(PrimaryReports cluster, PartnerAnswer answer) {
         return cluster.owners().stream().anyMatch(shard -> answerOf(shard) == answer);
     }
 
@@ -179,7 +180,7 @@ final class MemberRules {
     }
 
     /// {@return whether the other cluster has replaced a shard of a cluster, which has this role}
-    static boolean isReplacedBy(ClusterReport cluster, Pairing shard, ClusterReport other) {
+    static boolean isReplacedBy(PrimaryReports cluster, Pairing shard, PrimaryReports other) {
         Pairing theirs = PairRules.roleOf(other);
         if (!shard.id().equals(theirs.id())
                 || shard.generation() > theirs.generation()
@@ -196,7 +197,7 @@ final class MemberRules {
     }
 
     /// Both were promoted into one generation. All followers choose the same: a forced promotion, else by the ids.
-    private static boolean losesTie(ClusterReport cluster, ClusterReport other) {
+    private static boolean losesTie(PrimaryReports cluster, PrimaryReports other) {
         Pairing mine = PairRules.roleOf(cluster);
         Pairing theirs = PairRules.roleOf(other);
         if (mine.generation() != theirs.generation() || !names(cluster, other)) {

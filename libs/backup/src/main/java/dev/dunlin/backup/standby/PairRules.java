@@ -3,9 +3,9 @@ package dev.dunlin.backup.standby;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.Cursor;
 import dev.dunlin.backup.feed.NodeReport;
+import dev.dunlin.backup.feed.PrimaryReports;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.advice.AdvisedCommand;
@@ -127,7 +127,7 @@ public final class PairRules {
 
     private PairRules() {}
 
-    public static Pairing roleOf(ClusterReport cluster) {
+    public static Pairing roleOf(PrimaryReports cluster) {
         return cluster.owners().stream()
                 .map(NodeReport::pairing)
                 .max(FURTHEST)
@@ -135,11 +135,11 @@ public final class PairRules {
     }
 
     /// {@return whether all shards have the role of their cluster}
-    public static boolean isUniform(ClusterReport cluster) {
+    public static boolean isUniform(PrimaryReports cluster) {
         return cluster.owners().stream().map(NodeReport::pairing).distinct().count() == 1;
     }
 
-    static Decision decide(ClusterReport own, ClusterReport other, Options options) {
+    static Decision decide(PrimaryReports own, PrimaryReports other, Options options) {
         Pairing mine = roleOf(own);
         Pairing theirs = roleOf(other);
         boolean claims = !options.enrolls() || MemberRules.asksPartner(own);
@@ -178,7 +178,7 @@ public final class PairRules {
                 : new Decision.Change(reversed);
     }
 
-    private static Advice withoutPartner(Pairing mine, ClusterReport other) {
+    private static Advice withoutPartner(Pairing mine, PrimaryReports other) {
         Pairing theirs = roleOf(other);
         if (theirs.equals(Pairing.FENCED)) {
             return Advice.of(
@@ -199,7 +199,7 @@ public final class PairRules {
 
     /// The shards of a replaced cluster must step down, also one that has lost its role.
     private static Stream<RoleChange> outdated(
-            Side side, ClusterReport cluster, ClusterReport other) {
+            Side side, PrimaryReports cluster, PrimaryReports other) {
         Pairing role = roleOf(cluster);
         return cluster.primaries().stream()
                 .filter(shard ->
@@ -222,10 +222,10 @@ public final class PairRules {
 
     private static Stream<RoleChange> fences(
             Side side,
-            ClusterReport cluster,
+            PrimaryReports cluster,
             List<String> seeds,
             boolean claims,
-            ClusterReport other) {
+            PrimaryReports other) {
         return MemberRules.mustBeFenced(cluster, seeds, claims, other)
                 ? withoutRole(cluster)
                         .map(shard ->
@@ -234,7 +234,7 @@ public final class PairRules {
     }
 
     /// A new or emptied shard of a standby must refuse writes even while the source does not answer.
-    private static Stream<RoleChange> emptiedOfStandby(ClusterReport own) {
+    private static Stream<RoleChange> emptiedOfStandby(PrimaryReports own) {
         Pairing role = roleOf(own);
         return role.role() == Pairing.Role.STANDBY && own.isWhole()
                 ? withoutRole(own).map(shard -> toStandby(Side.OWN, shard, role))
@@ -242,7 +242,7 @@ public final class PairRules {
     }
 
     /// A new or emptied shard of an active cluster must not wait for the standby.
-    private static Stream<RoleChange> emptiedOfActive(ClusterReport own, ClusterReport other) {
+    private static Stream<RoleChange> emptiedOfActive(PrimaryReports own, PrimaryReports other) {
         Pairing role = roleOf(own);
         return role.role() == Pairing.Role.ACTIVE
                         && own.isWhole()
@@ -254,11 +254,11 @@ public final class PairRules {
                 : Stream.empty();
     }
 
-    static Stream<NodeReport> withoutRole(ClusterReport cluster) {
+    static Stream<NodeReport> withoutRole(PrimaryReports cluster) {
         return cluster.owners().stream().filter(shard -> shard.pairing().equals(Pairing.NONE));
     }
 
-    private static Decision enroll(ClusterReport own, ClusterReport other, Options options) {
+    private static Decision enroll(PrimaryReports own, PrimaryReports other, Options options) {
         Pairing theirs = roleOf(other);
         boolean isMember = options.enrolls() && MemberRules.names(other, own);
         if (roleOf(own).equals(Pairing.FENCED) && !isMember) {
@@ -298,7 +298,7 @@ public final class PairRules {
     }
 
     private static Decision follow(
-            Side side, ClusterReport standby, ClusterReport source, Options options) {
+            Side side, PrimaryReports standby, PrimaryReports source, Options options) {
         Pairing pairing = roleOf(standby);
         Pairing ofSource = roleOf(source);
         if (source.owners().isEmpty()) {
@@ -372,14 +372,14 @@ public final class PairRules {
         return shard.feed().slots().contains(0);
     }
 
-    static boolean hasData(ClusterReport standby) {
+    static boolean hasData(PrimaryReports standby) {
         return standby.owners().stream()
                 .anyMatch(shard -> shard.feed().position().timeMs(shard.state().owned()) > 0);
     }
 
     /// The last step of a switchover, in case its command has ended before it.
     private static Stream<RoleChange> afterSwitchover(
-            Side side, ClusterReport cluster, ClusterReport promoted) {
+            Side side, PrimaryReports cluster, PrimaryReports promoted) {
         Pairing next = roleOf(promoted).as(Pairing.Role.STANDBY);
         boolean finished =
                 roleOf(promoted).role() == Pairing.Role.ACTIVE
@@ -458,7 +458,7 @@ public final class PairRules {
     }
 
     /// Throws if a standby cannot hold the data of a source.
-    static void requireFit(ClusterReport standby, ClusterReport source) throws BackupException {
+    static void requireFit(PrimaryReports standby, PrimaryReports source) throws BackupException {
         int databases =
                 source.owners().stream()
                         .mapToInt(shard -> shard.feed().shape().databases())

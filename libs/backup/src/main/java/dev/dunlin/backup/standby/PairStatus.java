@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
-import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.ClusterWatch;
 import dev.dunlin.backup.feed.FeedRules;
 import dev.dunlin.backup.feed.NodeReport;
+import dev.dunlin.backup.feed.PrimaryReports;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
@@ -65,11 +65,11 @@ public record PairStatus(
             String incompleteSlots,
             int incompleteCount) {}
 
-    static PairStatus of(ClusterReport cluster) {
+    static PairStatus of(PrimaryReports cluster) {
         return of(cluster, null);
     }
 
-    private static PairStatus of(ClusterReport cluster, @Nullable Kept kept) {
+    private static PairStatus of(PrimaryReports cluster, @Nullable Kept kept) {
         return new PairStatus(
                 PairRules.roleOf(cluster),
                 PairRules.isUniform(cluster),
@@ -102,7 +102,7 @@ public record PairStatus(
     private static PairStatus read(Servers servers, boolean keepsAll) throws IOException {
         try (var cluster = new ClusterWatch(servers)) {
             try {
-                ClusterReport report = cluster.awaitAnswers();
+                PrimaryReports report = cluster.awaitAnswers();
                 return of(report, keptOf(cluster.servers(), report, keepsAll));
             } catch (BackupException e) {
                 if (!e.mayPass() || cluster.report().owners().isEmpty()) {
@@ -113,7 +113,7 @@ public record PairStatus(
         }
     }
 
-    private static @Nullable Kept keptOf(Servers servers, ClusterReport cluster, boolean keepsAll)
+    private static @Nullable Kept keptOf(Servers servers, PrimaryReports cluster, boolean keepsAll)
             throws IOException {
         if (PairRules.roleOf(cluster).role() != Pairing.Role.STANDBY) {
             return null;

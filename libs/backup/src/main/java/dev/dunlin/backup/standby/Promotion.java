@@ -3,9 +3,9 @@ package dev.dunlin.backup.standby;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.ClusterWatch;
 import dev.dunlin.backup.feed.NodeReport;
+import dev.dunlin.backup.feed.PrimaryReports;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
@@ -36,7 +36,7 @@ public final class Promotion {
             throws IOException {
         try (var cluster = new ClusterWatch(servers);
                 var open = new Resources()) {
-            ClusterReport report = cluster.awaitWhole(progress);
+            PrimaryReports report = cluster.awaitWhole(progress);
             Pairing role = PairRules.roleOf(report);
             if (role.equals(Pairing.NONE)) {
                 throw new BackupException(
@@ -71,7 +71,7 @@ public final class Promotion {
             List<NodeReport> after =
                     ShardLink.each(shards, shard -> shard.change(promoted, StandbyPosition.NONE));
             ShardLink.requireAllSlots(shards);
-            return PairStatus.of(ClusterReport.of(after, null));
+            return PairStatus.of(PrimaryReports.of(after, null));
         }
     }
 
@@ -84,12 +84,12 @@ public final class Promotion {
                 var open = new Resources()) {
             requireUnopposed(cluster.awaitWhole(progress));
             approval.run();
-            ClusterReport report = cluster.awaitWhole(progress);
+            PrimaryReports report = cluster.awaitWhole(progress);
             requireUnopposed(report);
             Pairing role = PairRules.roleOf(report);
             for (NodeReport primary : PairRules.withoutRole(report).toList()) {
                 ShardLink shard = ShardLink.open(cluster.servers(), primary.address(), open);
-                requireUnopposed(ClusterReport.of(List.of(shard.report()), null));
+                requireUnopposed(PrimaryReports.of(List.of(shard.report()), null));
                 if (role.isInPair()) {
                     var _ = shard.change(role, StandbyPosition.NONE);
                 } else if (!shard.report().pairing().isInPair()) {
@@ -99,7 +99,7 @@ public final class Promotion {
         }
     }
 
-    private static void requireUnopposed(ClusterReport cluster) throws BackupException {
+    private static void requireUnopposed(PrimaryReports cluster) throws BackupException {
         Pairing role = PairRules.roleOf(cluster);
         if (role.isInPair() && role.refusesWrites()) {
             throw new BackupException(
@@ -127,7 +127,7 @@ public final class Promotion {
     public static void end(Servers servers, Progress progress) throws IOException {
         try (var cluster = new ClusterWatch(servers);
                 var open = new Resources()) {
-            ClusterReport report = cluster.awaitWhole(progress);
+            PrimaryReports report = cluster.awaitWhole(progress);
             if (report.owners().stream()
                     .map(NodeReport::pairing)
                     .anyMatch(role -> role.isInPair() && role.refusesWrites())) {

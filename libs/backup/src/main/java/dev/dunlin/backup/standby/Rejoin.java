@@ -4,11 +4,11 @@ package dev.dunlin.backup.standby;
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.backup.Backup;
-import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.ClusterWatch;
 import dev.dunlin.backup.feed.FeedRules;
 import dev.dunlin.backup.feed.Follower;
 import dev.dunlin.backup.feed.NodeReport;
+import dev.dunlin.backup.feed.PrimaryReports;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Notices;
 import dev.dunlin.backup.run.Progress;
@@ -83,8 +83,8 @@ public final class Rejoin {
 
     private Optional<Outcome> run(Servers servers, Consumer<Advice> stateNow) throws IOException {
         ClusterWatch own = clusters.at(PairRules.Side.OWN);
-        ClusterReport old = own.awaitWhole(progress);
-        ClusterReport active = clusters.at(PairRules.Side.OTHER).awaitWhole(progress);
+        PrimaryReports old = own.awaitWhole(progress);
+        PrimaryReports active = clusters.at(PairRules.Side.OTHER).awaitWhole(progress);
         ClusterPair.requireApart(old, active);
         Pairing stopped = RejoinRules.stoppedRole(old, active);
         boolean saves = needsSaving(old.owners());
@@ -134,7 +134,7 @@ public final class Rejoin {
     }
 
     /// A standby that was lost a moment ago looks like one that follows, until its next report is overdue.
-    private void requireStandbyGone(ClusterReport active) throws IOException {
+    private void requireStandbyGone(PrimaryReports active) throws IOException {
         progress.begin("checking that the former standby is gone", 0);
         long firstMs = RejoinRules.followedUntilMs(active);
         long beganNs = System.nanoTime();
@@ -163,8 +163,8 @@ public final class Rejoin {
                 own.awaitWhole(progress).owners().stream()
                         .map(shard -> PairRules.toStandby(PairRules.Side.OWN, shard, role))
                         .toList());
-        ClusterReport standby = own.awaitWhole(progress);
-        ClusterReport active = clusters.at(PairRules.Side.OTHER).awaitWhole(progress);
+        PrimaryReports standby = own.awaitWhole(progress);
+        PrimaryReports active = clusters.at(PairRules.Side.OTHER).awaitWhole(progress);
         if (MemberRules.idOf(standby).isEmpty() && !MemberRules.admits(active, standby)) {
             throw Servers.unsettled("the primaries of this cluster do not agree on its id yet");
         }
@@ -172,7 +172,7 @@ public final class Rejoin {
         clusters.name(PairRules.Side.OTHER, active, standby);
     }
 
-    private Outcome save(Servers servers, ClusterReport active, List<NodeReport> ends)
+    private Outcome save(Servers servers, PrimaryReports active, List<NodeReport> ends)
             throws IOException {
         Store store = Objects.requireNonNull(options.store());
         Backup.Made backup = Backup.take(servers, store, false, progress);
@@ -184,7 +184,7 @@ public final class Rejoin {
 
     /// Follows the old cluster from where the active one had stopped, up to the end of its logs.
     private Outcome export(
-            Store store, Backup.Made backup, ClusterReport active, List<NodeReport> ends)
+            Store store, Backup.Made backup, PrimaryReports active, List<NodeReport> ends)
             throws IOException {
         progress.begin("saving the unshipped writes", 0);
         FeedRules rules = active.rules();

@@ -3,7 +3,7 @@ package dev.dunlin.backup.standby;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.backup.feed.ClusterReport;
+import dev.dunlin.backup.feed.PrimaryReports;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.feed.Pairing;
@@ -16,7 +16,7 @@ final class RejoinRules {
     private RejoinRules() {}
 
     /// {@return the role in which a cluster is saved} It is [Pairing#FENCED] unless it was active in this pair.
-    static Pairing stoppedRole(ClusterReport own, ClusterReport active) throws BackupException {
+    static Pairing stoppedRole(PrimaryReports own, PrimaryReports active) throws BackupException {
         Pairing mine = PairRules.roleOf(own);
         Pairing theirs = PairRules.roleOf(active);
         boolean standby = mine.role() == Pairing.Role.STANDBY;
@@ -45,12 +45,12 @@ final class RejoinRules {
     }
 
     /// {@return whether another cluster loses its place in the pair}
-    static boolean replacesMember(ClusterReport own, ClusterReport active) {
+    static boolean replacesMember(PrimaryReports own, PrimaryReports active) {
         return !MemberRules.names(active, own) && !MemberRules.arePair(own, active);
     }
 
     /// {@return up to which Unix time the standby of a cluster has its writes; 0 unless it has said so lately}
-    static long followedUntilMs(ClusterReport active) {
+    static long followedUntilMs(PrimaryReports active) {
         return active.owners().stream()
                 .mapToLong(shard -> {
                     long untilMs = shard.state().notes().standby().untilMs();

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
-import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.NodeReport;
+import dev.dunlin.backup.feed.PrimaryReports;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Resources;
@@ -39,7 +39,7 @@ final class ShardLink {
     }
 
     /// {@return a link to each primary with slots, in their order} Throws unless their logs own all slots now.
-    static List<ShardLink> openAll(Servers servers, ClusterReport cluster, Resources open)
+    static List<ShardLink> openAll(Servers servers, PrimaryReports cluster, Resources open)
             throws IOException {
         List<ShardLink> links =
                 each(cluster.owners(), shard -> open(servers, shard.address(), open));
@@ -49,7 +49,7 @@ final class ShardLink {
 
     static void requireAllSlots(List<ShardLink> links) throws BackupException {
         List<NodeReport> reports = links.stream().map(ShardLink::report).toList();
-        if (!ClusterReport.of(reports, null).isWhole()
+        if (!PrimaryReports.of(reports, null).isWhole()
                 || reports.stream()
                         .anyMatch(shard ->
                                 shard.state().isOn()

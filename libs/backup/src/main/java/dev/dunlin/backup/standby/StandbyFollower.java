@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
-import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.NodeReport;
+import dev.dunlin.backup.feed.PrimaryReports;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Notices;
 import dev.dunlin.backup.run.Parallel;
@@ -125,7 +125,7 @@ public final class StandbyFollower {
 
     /// Mistakes in the options end the command. A cluster that has a role already must not need the other one for that: it may be lost.
     private void requireUsable(ClusterPair clusters) throws IOException {
-        Optional<ClusterReport> mine =
+        Optional<PrimaryReports> mine =
                 clusters.at(PairRules.Side.OWN).awaitWholeUnless(() -> stopping, progress, notices);
         if (mine.isPresent()) {
             acceptance = Acceptance.of(options, mine.get());
@@ -136,7 +136,7 @@ public final class StandbyFollower {
                 || MemberRules.asksPartner(mine.get())) {
             return;
         }
-        Optional<ClusterReport> theirs =
+        Optional<PrimaryReports> theirs =
                 clusters.at(PairRules.Side.OTHER)
                         .awaitWholeUnless(() -> stopping, progress, notices);
         if (theirs.isPresent()) {
@@ -155,8 +155,8 @@ public final class StandbyFollower {
 
     private void applyPairRules(StandbySession.Context context) throws IOException {
         ClusterPair clusters = context.clusters();
-        ClusterReport mine = clusters.at(PairRules.Side.OWN).report();
-        ClusterReport theirs = clusters.at(PairRules.Side.OTHER).report();
+        PrimaryReports mine = clusters.at(PairRules.Side.OWN).report();
+        PrimaryReports theirs = clusters.at(PairRules.Side.OTHER).report();
         Stream.of(mine, theirs)
                 .filter(cluster -> !cluster.isWhole())
                 .flatMap(cluster -> Stream.ofNullable(cluster.problem()))
@@ -194,7 +194,8 @@ public final class StandbyFollower {
     }
 
     /// While a cluster does not answer, a hazard is neither claimed nor logged as resolved.
-    private void reportHazard(PairRules.Decision decision, ClusterReport mine, ClusterReport theirs)
+    private void reportHazard(
+            PairRules.Decision decision, PrimaryReports mine, PrimaryReports theirs)
             throws BackupException {
         Optional<Problem> hazard = HazardRules.of(decision, mine, theirs);
         if (hazard.isPresent()) {
@@ -207,7 +208,8 @@ public final class StandbyFollower {
     }
 
     private PairRules.Decision decide(
-            ClusterPair clusters, ClusterReport mine, ClusterReport theirs) throws BackupException {
+            ClusterPair clusters, PrimaryReports mine, PrimaryReports theirs)
+            throws BackupException {
         boolean accepts = acceptance.untilMs() >= 0 && acceptance.covers(newestWriteMs(mine));
         return PairRules.decide(
                 mine,
@@ -224,8 +226,8 @@ public final class StandbyFollower {
     private void noteMembers(
             ClusterPair clusters,
             PairRules.Decision decision,
-            ClusterReport mine,
-            ClusterReport theirs)
+            PrimaryReports mine,
+            PrimaryReports theirs)
             throws IOException {
         if (decision instanceof PairRules.Decision.Change
                 || System.nanoTime() - membersNs < CHANGE_PAUSE.toNanos()) {
@@ -247,11 +249,11 @@ public final class StandbyFollower {
         membersNs = System.nanoTime();
     }
 
-    private static long newestWriteMs(ClusterReport standby) throws BackupException {
+    private static long newestWriteMs(PrimaryReports standby) throws BackupException {
         return standby.rules().newestTimeMs(SlotSet.ALL);
     }
 
-    private void await(PairRules.Decision.Wait wait, ClusterReport mine) throws BackupException {
+    private void await(PairRules.Decision.Wait wait, PrimaryReports mine) throws BackupException {
         endSession();
         progress.detail("waiting");
         switch (wait.need()) {
@@ -288,7 +290,7 @@ public final class StandbyFollower {
         Parallel.pause(CHANGE_PAUSE);
     }
 
-    private void enroll(ClusterPair clusters, ClusterReport mine, Pairing pairing)
+    private void enroll(ClusterPair clusters, PrimaryReports mine, Pairing pairing)
             throws IOException {
         long keys = 0;
         for (NodeReport shard : mine.owners()) {
@@ -311,8 +313,8 @@ public final class StandbyFollower {
     private void follow(
             StandbySession.Context context,
             PairRules.Decision.Follow order,
-            ClusterReport standby,
-            ClusterReport source)
+            PrimaryReports standby,
+            PrimaryReports source)
             throws IOException {
         try {
             PairRules.requireFit(standby, source);
@@ -346,7 +348,7 @@ public final class StandbyFollower {
         change(context.clusters(), order.changes());
     }
 
-    private void reportProgress(PairStatus standby, ClusterReport source) {
+    private void reportProgress(PairStatus standby, PrimaryReports source) {
         if (standby.whole() && standby.incompleteSlots() == 0) {
             notices.advanced(standby.appliedMs());
         } else if (standby.whole() && source.isWhole()) {

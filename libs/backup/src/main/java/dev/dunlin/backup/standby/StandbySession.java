@@ -3,10 +3,10 @@ package dev.dunlin.backup.standby;
 
 import static dev.dunlin.base.advice.Advice.commandName;
 
-import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.FeedRules;
 import dev.dunlin.backup.feed.Follower;
 import dev.dunlin.backup.feed.NodeReport;
+import dev.dunlin.backup.feed.PrimaryReports;
 import dev.dunlin.backup.run.Notices;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Resources;
@@ -49,7 +49,7 @@ final class StandbySession implements Closeable {
             Context context,
             PairRules.Decision.Follow order,
             Acceptance acceptance,
-            ClusterReport standby) {
+            PrimaryReports standby) {
         this.context = context;
         this.order = order;
         this.acceptance = acceptance;
@@ -57,13 +57,13 @@ final class StandbySession implements Closeable {
         this.task = new Task<>(() -> follow(standby));
     }
 
-    private static Map<HostPort, SlotSet> layoutOf(ClusterReport cluster) {
+    private static Map<HostPort, SlotSet> layoutOf(PrimaryReports cluster) {
         return cluster.owners().stream()
                 .collect(Collectors.toMap(NodeReport::address, shard -> shard.feed().slots()));
     }
 
     /// {@return whether it still does what is wanted} A primary that hangs would hold it for seconds after a failover.
-    boolean fits(PairRules.Decision.Follow wanted, ClusterReport standby) {
+    boolean fits(PairRules.Decision.Follow wanted, PrimaryReports standby) {
         return wanted.standby() == order.standby()
                 && wanted.pairing().equals(order.pairing())
                 && (!standby.isWhole() || layoutOf(standby).equals(layout));
@@ -79,7 +79,7 @@ final class StandbySession implements Closeable {
         boolean _ = task.isDone() && task.result();
     }
 
-    private boolean follow(ClusterReport standby) throws IOException {
+    private boolean follow(PrimaryReports standby) throws IOException {
         try (var open = new Resources()) {
             List<ShardLink> shards =
                     ShardLink.openAll(
@@ -87,7 +87,7 @@ final class StandbySession implements Closeable {
             if (!endsAWait(reportOf(shards))) {
                 awaitOnlyFollower(shards);
             }
-            ClusterReport stored = reportOf(shards);
+            PrimaryReports stored = reportOf(shards);
             var sink =
                     new StandbySink(
                             shards,
@@ -110,12 +110,12 @@ final class StandbySession implements Closeable {
         }
     }
 
-    private static ClusterReport reportOf(List<ShardLink> shards) {
-        return ClusterReport.of(shards.stream().map(ShardLink::report).toList(), null);
+    private static PrimaryReports reportOf(List<ShardLink> shards) {
+        return PrimaryReports.of(shards.stream().map(ShardLink::report).toList(), null);
     }
 
     /// {@return whether this follower may replace slots that the working one keeps} It then takes over at once.
-    private boolean endsAWait(ClusterReport standby) throws IOException {
+    private boolean endsAWait(PrimaryReports standby) throws IOException {
         FeedRules rules = standby.rules();
         return order.standby() == PairRules.Side.OWN
                 && !rules.kept().isEmpty()

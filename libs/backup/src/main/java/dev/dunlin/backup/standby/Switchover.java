@@ -4,9 +4,9 @@ package dev.dunlin.backup.standby;
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.backup.configuration.UserCopy;
-import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.ClusterWatch;
 import dev.dunlin.backup.feed.NodeReport;
+import dev.dunlin.backup.feed.PrimaryReports;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
@@ -159,8 +159,8 @@ public final class Switchover implements Closeable {
         return links.getOrDefault(side, List.of());
     }
 
-    private ClusterReport report(Side side) {
-        return ClusterReport.of(links(side).stream().map(ShardLink::report).toList(), null);
+    private PrimaryReports report(Side side) {
+        return PrimaryReports.of(links(side).stream().map(ShardLink::report).toList(), null);
     }
 
     private SwitchoverView view() {

@@ -4,9 +4,9 @@ package dev.dunlin.backup.standby;
 import static dev.dunlin.base.advice.Advice.clusterctl;
 import static dev.dunlin.base.advice.Advice.commandName;
 
-import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.Cursor;
 import dev.dunlin.backup.feed.NodeReport;
+import dev.dunlin.backup.feed.PrimaryReports;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.advice.Advice;
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 ///
 /// @param standby the cluster that is to become active
 /// @param old the cluster that is to become its standby
-record SwitchoverView(ClusterReport standby, ClusterReport old) {
+record SwitchoverView(PrimaryReports standby, PrimaryReports old) {
     static final String CHECK_FOLLOWER =
             "check that " + commandName("standby follow") + " runs, and read its warnings";
 
@@ -187,11 +187,11 @@ record SwitchoverView(ClusterReport standby, ClusterReport old) {
         return Stream.concat(old.owners().stream(), standby.owners().stream()).toList();
     }
 
-    static boolean has(ClusterReport cluster, Role role) {
+    static boolean has(PrimaryReports cluster, Role role) {
         return !all(cluster, pairing -> pairing.role() != role);
     }
 
-    static boolean all(ClusterReport cluster, Predicate<Pairing> test) {
+    static boolean all(PrimaryReports cluster, Predicate<Pairing> test) {
         return cluster.owners().stream().map(NodeReport::pairing).allMatch(test);
     }
 

@@ -97,7 +97,7 @@ final class ArchiveSimulation {
     /// One archiver continues, and leaves nothing of the others behind.
     private void requireRecovery(String ofUser) throws IOException {
         bucket.deletes = true;
-        LogWriter writer = open(direct);
+        SegmentWriter writer = open(direct);
         nowMs += 2 * Retention.RUNNING_MAX.toMillis();
         ArchiveIndex.Base base = writeBase(direct, writer);
         append(writer, next(writer).withBase(base).retiringBefore(nowMs, nowMs));
@@ -115,10 +115,10 @@ final class ArchiveSimulation {
         assertThat(direct.list(LogNames.folderOf(0))).hasSize(1);
     }
 
-    private LogWriter open(Store store) throws IOException {
+    private SegmentWriter open(Store store) throws IOException {
         StoreProbe probe = StoreProbe.run(store, LogNames.ROOT);
         assertThat(probe.conditions()).isEqualTo(bucket.conditions);
-        return LogWriter.open(
+        return SegmentWriter.open(
                 store,
                 bug == Bug.TRUSTS_CONDITIONS ? new StoreProbe(Conditions.ENFORCED, null) : probe,
                 random.nextLong(),
@@ -127,7 +127,7 @@ final class ArchiveSimulation {
 
     /// Runs until the archiver is displaced or dies.
     private void archive(Store store) throws IOException {
-        LogWriter writer = open(store);
+        SegmentWriter writer = open(store);
         while (true) {
             ArchiveIndex.Base base = writeBase(store, writer);
             for (int left = random.nextInt(4); left > 0; left--) {
@@ -145,13 +145,13 @@ final class ArchiveSimulation {
         }
     }
 
-    private ArchiveIndex.Base writeBase(Store store, LogWriter writer) throws IOException {
+    private ArchiveIndex.Base writeBase(Store store, SegmentWriter writer) throws IOException {
         long first = writer.index().sequence() + 1;
         return new ArchiveIndex.Base(
                 TestBackups.write(store, nowMs, first), nowMs, first, first, Map.of());
     }
 
-    private ArchiveIndex next(LogWriter writer) {
+    private ArchiveIndex next(SegmentWriter writer) {
         return writer.index().next(writer.sum(), nowMs, "");
     }
 
@@ -159,7 +159,7 @@ final class ArchiveSimulation {
         new Pruning(store, index, index.retired(), nowMs - KEEP_MS).run(_ -> {});
     }
 
-    private void append(LogWriter writer, ArchiveIndex index) throws IOException {
+    private void append(SegmentWriter writer, ArchiveIndex index) throws IOException {
         byte[] object = new Segment().finish(index);
         while (true) {
             try {

@@ -24,7 +24,7 @@ final class TestArchive {
     final List<String> lines = new CopyOnWriteArrayList<>();
     final Progress progress = new Progress(lines::add);
     long nowMs = Duration.ofDays(1000).toMillis();
-    private LogWriter writer;
+    private SegmentWriter writer;
 
     /// @param first the number of its first segment
     TestArchive(long first) throws IOException {
@@ -35,8 +35,8 @@ final class TestArchive {
         writer = open(store);
     }
 
-    static LogWriter open(Store store) throws IOException {
-        return LogWriter.open(store, StoreProbe.run(store, LogNames.ROOT), 7, 1);
+    static SegmentWriter open(Store store) throws IOException {
+        return SegmentWriter.open(store, StoreProbe.run(store, LogNames.ROOT), 7, 1);
     }
 
     void restart(Store through) throws IOException {

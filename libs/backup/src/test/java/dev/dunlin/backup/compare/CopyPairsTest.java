@@ -32,6 +32,6 @@ class CopyPairsTest {
                 CopyPairs.ofFormerMembers(List.of(), new Topology(ClusterNodesParser.parse(nodes)));
 
         assertThat(pairs).map(CopyPair::name).containsExactly("10.0.0.4:6379", "10.0.0.5:6379");
-        assertThat(new CoverageRules().gaps(pairs)).hasSize(2);
+        assertThat(new ScanOrderRules().gaps(pairs)).hasSize(2);
     }
 }

@@ -5,7 +5,7 @@ import static dev.dunlin.backup.compare.Fingerprint.blob;
 import static dev.dunlin.backup.compare.Reading.None.ABSENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.backup.compare.LogPosition.Role;
+import dev.dunlin.backup.compare.NodePosition.Role;
 import dev.dunlin.backup.compare.SettleRules.Side;
 import dev.dunlin.backup.compare.SettleRules.Verdict;
 import java.util.Optional;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /// One key, in virtual time. The clock of the source is that time.
 class SettleRulesTest {
     private static final long SETTLE_MS = 5000;
-    private static final LogPosition ALONE = new LogPosition(Role.PRIMARY, "other", 0, 0, -1);
+    private static final NodePosition ALONE = new NodePosition(Role.PRIMARY, "other", 0, 0, -1);
 
     private long nowMs;
 
@@ -40,11 +40,11 @@ class SettleRulesTest {
             boolean onlyDunlin,
             LongFunction<Reading> source,
             LongFunction<Reading> copy,
-            LongFunction<LogPosition> ofCopy) {
+            LongFunction<NodePosition> ofCopy) {
         var rules = new SettleRules(0, SETTLE_MS, 0, onlyDunlin);
         for (int looks = 0; looks < 30; looks++) {
             nowMs = rules.dueMs();
-            var position = new LogPosition(Role.PRIMARY, "log", nowMs, nowMs, -1);
+            var position = new NodePosition(Role.PRIMARY, "log", nowMs, nowMs, -1);
             Optional<Verdict> verdict =
                     rules.look(
                             nowMs,
@@ -85,7 +85,7 @@ class SettleRulesTest {
                                 _ -> value("new"),
                                 _ -> value("old"),
                                 ms ->
-                                        new LogPosition(
+                                        new NodePosition(
                                                 role,
                                                 log,
                                                 ms - lagMs,

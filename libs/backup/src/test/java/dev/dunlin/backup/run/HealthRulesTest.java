@@ -14,7 +14,7 @@ class HealthRulesTest {
     private final HealthRules rules = new HealthRules(0);
     private long nowMs;
 
-    private Health after(int seconds, Runnable eachSecond) {
+    private FollowerState after(int seconds, Runnable eachSecond) {
         for (int i = 0; i < seconds; i++) {
             nowMs += 1000;
             eachSecond.run();
@@ -29,7 +29,7 @@ class HealthRulesTest {
     @Test
     void givenNoError_whenTheTimeStandsStill_thenItIsNeverReadyAndStalls() {
         assertThat(after(29, () -> rules.advanced(7, nowMs)).state()).isEqualTo(State.STARTING);
-        Health stalled = after(1, () -> rules.advanced(7, nowMs));
+        FollowerState stalled = after(1, () -> rules.advanced(7, nowMs));
 
         assertThat(stalled.state()).isEqualTo(State.STALLED);
         assertThat(stalled.problems()).hasSize(1);
@@ -56,7 +56,7 @@ class HealthRulesTest {
     void givenAnErrorOfLongAgo_whenTheFollowerHangs_thenThatIsNotTheCauseAndItIsNotLive() {
         rules.failed(REFUSED, false, nowMs);
         after(100, this::advance);
-        Health hung = after(1800, () -> {});
+        FollowerState hung = after(1800, () -> {});
 
         assertThat(hung.problems()).hasSize(1).doesNotContain(REFUSED);
         assertThat(hung.live()).isFalse();
@@ -92,7 +92,7 @@ class HealthRulesTest {
     void givenARaisedProblem_whenTheFollowerWaits_thenItIsReadyAndReportsThatUntilItIsCleared() {
         assertThat(rules.raise("login", REFUSED)).isTrue();
         assertThat(rules.raise("login", REFUSED)).isFalse();
-        Health waiting = after(600, () -> rules.waiting("another works", nowMs));
+        FollowerState waiting = after(600, () -> rules.waiting("another works", nowMs));
 
         assertThat(waiting.isReady()).isTrue();
         assertThat(waiting.problems()).containsExactly(REFUSED);

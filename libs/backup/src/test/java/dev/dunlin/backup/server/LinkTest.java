@@ -81,7 +81,7 @@ class LinkTest {
     @Test
     void givenASubscriberInResp3_whenAPushComesBeforeTheLoginsReply_thenItIsNotHidden()
             throws IOException {
-        Tracking.subscribe(link);
+        TrackingLink.subscribe(link);
         link.call("FLUSHALL");
 
         passwords = List.of("second");
@@ -96,7 +96,7 @@ class LinkTest {
     void givenARedisThatMissesChanges_whenTracked_thenItIsRefused(String old) {
         version = old;
 
-        assertThatThrownBy(() -> Tracking.subscribe(link))
+        assertThatThrownBy(() -> TrackingLink.subscribe(link))
                 .isInstanceOf(BackupException.class)
                 .hasMessageContaining("older than Redis 6.0.7");
     }
@@ -107,7 +107,7 @@ class LinkTest {
             throws IOException {
         version = later;
 
-        Tracking.subscribe(link);
+        TrackingLink.subscribe(link);
 
         assertThat(sent()).endsWith("CLIENT TRACKING ON BCAST");
     }

@@ -81,8 +81,7 @@ class ServersTest {
                                 List.of(seed + ":" + server.address().port()),
                                 new NodeLogin("", "secret", null, files),
                                 Duration.ZERO)) {
-            servers.requiring(
-                    chosen == null ? CertificateNames.OF_ADDRESSES : CertificateNames.only(chosen));
+            servers.requiring(chosen == null ? ServerNames.OF_ADDRESSES : ServerNames.only(chosen));
 
             if (right) {
                 servers.connect(server.address()).close();

@@ -3,7 +3,7 @@ package dev.dunlin.backup.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.backup.run.Health;
+import dev.dunlin.backup.run.FollowerState;
 import dev.dunlin.base.service.ServiceReport.Service;
 import dev.dunlin.base.service.ServiceReport.State;
 import java.util.List;
@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class SystemdWatchdogTest {
     private static String message(State state, boolean live) {
-        var health = new Health(state, "refused", List.of(), 0, 0, live);
+        var health = new FollowerState(state, "refused", List.of(), 0, 0, live);
         return SystemdWatchdog.message(new FollowerPages(Service.ARCHIVE, () -> health, List.of()));
     }
 

@@ -3,7 +3,7 @@ package dev.dunlin.backup.standby;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.backup.feed.ClusterReport;
+import dev.dunlin.backup.feed.PrimaryReports;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +23,7 @@ class AcceptanceTest {
     @Test
     void givenAFollowerInTheActiveRegion_whenItAdvises_thenTheStandbyIsTheOtherCluster() {
         assertThat(
-                        Acceptance.ofRemote(ClusterReport.of(List.of(), null))
+                        Acceptance.ofRemote(PrimaryReports.of(List.of(), null))
                                 .advice("5-9 12", 1)
                                 .text())
                 .contains(

@@ -3,9 +3,9 @@ package dev.dunlin.backup.standby;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.Cursor;
 import dev.dunlin.backup.feed.NodeReport;
+import dev.dunlin.backup.feed.PrimaryReports;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.HostPort;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// A cluster is written as `e>w active,2,true keys`: its id, the partner that it names, its role, and further facts.
 /// The id `?` is that of an earlier release. A slash separates the roles of shards.
 class MemberRulesTest {
-    private static ClusterReport cluster(String text) {
+    private static PrimaryReports cluster(String text) {
         List<String> words = List.of(text.split(" ", -1));
         String[] roles = words.get(1).split("/", -1);
         List<NodeReport> shards = new ArrayList<>();
@@ -41,7 +41,7 @@ class MemberRulesTest {
                 shards.add(shard(words, slots, roles[i]));
             }
         }
-        return ClusterReport.of(shards, null);
+        return PrimaryReports.of(shards, null);
     }
 
     private static NodeReport shard(List<String> words, SlotSet slots, String role) {

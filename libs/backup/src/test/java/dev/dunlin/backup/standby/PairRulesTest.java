@@ -3,8 +3,8 @@ package dev.dunlin.backup.standby;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.NodeReport;
+import dev.dunlin.backup.feed.PrimaryReports;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
@@ -21,9 +21,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class PairRulesTest {
     /// @param pairings those of the shards, such as `p,active,1,false`, or `-` for none
-    private static ClusterReport cluster(int port, String pairings) {
+    private static PrimaryReports cluster(int port, String pairings) {
         String[] words = pairings.split(" ", -1);
-        return ClusterReport.of(
+        return PrimaryReports.of(
                 IntStream.range(0, words.length)
                         .mapToObj(shard ->
                                 shard(

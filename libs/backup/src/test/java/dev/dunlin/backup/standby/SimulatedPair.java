@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.standby;
 
-import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.NodeReport;
+import dev.dunlin.backup.feed.PrimaryReports;
 import dev.dunlin.backup.standby.PairRules.RoleChange;
 import dev.dunlin.backup.standby.PairRules.Side;
 import dev.dunlin.base.cluster.HostPort;
@@ -233,8 +233,8 @@ final class SimulatedPair {
             this.home = home;
         }
 
-        private ClusterReport poll(Side side) {
-            return ClusterReport.of(
+        private PrimaryReports poll(Side side) {
+            return PrimaryReports.of(
                     at(side).stream()
                             .map(shard ->
                                     seen.compute(

@@ -3,8 +3,8 @@ package dev.dunlin.backup.standby;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.NodeReport;
+import dev.dunlin.backup.feed.PrimaryReports;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.standby.PairRules.RoleChange;
 import dev.dunlin.backup.standby.PairRules.Side;
@@ -251,8 +251,8 @@ final class SimulatedSwitchover {
         carryOut(next);
     }
 
-    private ClusterReport report(Side side) {
-        return ClusterReport.of(
+    private PrimaryReports report(Side side) {
+        return PrimaryReports.of(
                 pair.at(side).stream()
                         .map(shard -> requireNonNull(connections.get(shard)).report)
                         .toList(),

@@ -3,7 +3,7 @@ package dev.dunlin.backup.standby;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.backup.feed.ClusterReport;
+import dev.dunlin.backup.feed.PrimaryReports;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.Pairing;
@@ -14,9 +14,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Roles that the simulation does not reach: forced promotions and followers of earlier releases leave them.
 class SwitchoverViewTest {
     /// @param roles one for both shards, or one for each
-    private static ClusterReport cluster(int port, String roles) {
+    private static PrimaryReports cluster(int port, String roles) {
         List<String> words = List.of(roles.split(" ", -1));
-        return ClusterReport.of(
+        return PrimaryReports.of(
                 List.of(
                         new SimulatedShard(
                                         port,

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param identity its own or, for a node of Redis or of an early release, that of its peers; null if none has one
 /// @param isolated whether it lists peers, and none of them answers
 public record Candidate(
-        NodeView view, Standing standing, @Nullable ClusterIdentity identity, boolean isolated) {
+        ServerView view, Standing standing, @Nullable ClusterIdentity identity, boolean isolated) {
     /// The best comes first.
     public enum Standing {
         /// Its peers list it, or none of them answers, or a recovery has left only this node.

@@ -28,26 +28,26 @@ public final class SearchRules {
     /// The way to the nodes. It keeps the reasons why nodes do not answer, for the caller's message.
     public interface Network {
         /// {@return empty if the node does not answer}
-        Optional<NodeView> ask(HostPort address);
+        Optional<ServerView> ask(HostPort address);
 
         /// Asks the peers of a node at once. {@return the views of those that answer}
         ///
         /// @param peers the most important first; it may leave out the last ones
         /// @param enough says when it may stop waiting, from the views so far and the number of peers that were asked
-        List<NodeView> askPeers(NodeView node, List<HostPort> peers, Enough enough);
+        List<ServerView> askPeers(ServerView node, List<HostPort> peers, Enough enough);
     }
 
     /// See [Network#askPeers].
     @FunctionalInterface
     public interface Enough {
-        boolean test(List<NodeView> views, int asked);
+        boolean test(List<ServerView> views, int asked);
     }
 
     /// @param leads peers that may know better, the most promising first
     private record Verdict(Candidate candidate, List<HostPort> leads) {}
 
     private final Network network;
-    private final Map<HostPort, Optional<NodeView>> views = new LinkedHashMap<>();
+    private final Map<HostPort, Optional<ServerView>> views = new LinkedHashMap<>();
     private final Map<HostPort, Verdict> verdicts = new HashMap<>();
 
     public SearchRules(Network network) {
@@ -111,7 +111,7 @@ public final class SearchRules {
     ///
     /// It asks no further node while the members are unchanged, except for other seeds after a recovery.
     public Choice compare(Candidate found, List<HostPort> seeds, List<HostPort> lastMembers) {
-        NodeView view = found.view();
+        ServerView view = found.view();
         String id = found.clusterId();
         if (!found.isCurrent() || id.isEmpty()) {
             return new Choice.Clear(found);
@@ -168,7 +168,7 @@ public final class SearchRules {
     }
 
     /// {@return the views of the nodes that have answered, in the order of the questions}
-    public List<NodeView> answers() {
+    public List<ServerView> answers() {
         return views.values().stream().flatMap(Optional::stream).toList();
     }
 
@@ -180,7 +180,7 @@ public final class SearchRules {
         var found = new ArrayList<Candidate>();
         while (!left.isEmpty()) {
             HostPort address = left.removeFirst();
-            NodeView view =
+            ServerView view =
                     visited.add(address)
                             ? views.computeIfAbsent(address, network::ask).orElse(null)
                             : null;
@@ -201,14 +201,14 @@ public final class SearchRules {
         return found.stream().min(Comparator.comparing(Candidate::standing));
     }
 
-    private static boolean hasOtherId(NodeView view, String clusterId) {
+    private static boolean hasOtherId(ServerView view, String clusterId) {
         return !clusterId.isEmpty()
                 && view.identity().filter(own -> !own.id().equals(clusterId)).isPresent();
     }
 
-    private Verdict judge(NodeView node) {
+    private Verdict judge(ServerView node) {
         List<HostPort> peers = node.peerAddresses();
-        List<NodeView> witnesses =
+        List<ServerView> witnesses =
                 peers.isEmpty()
                         ? List.of()
                         : witnesses(
@@ -226,13 +226,13 @@ public final class SearchRules {
                 candidate,
                 witnesses.stream()
                         .sorted(Comparator.comparing(witness -> witness.lists(node)))
-                        .map(NodeView::address)
+                        .map(ServerView::address)
                         .toList());
     }
 
     /// It takes a majority, because a member that was away may not know a new one yet, and removed nodes still list each other.
-    private static Standing standing(NodeView node, List<NodeView> witnesses) {
-        if (NodeView.isDeclaredLost(node.clusterInfo())) {
+    private static Standing standing(ServerView node, List<ServerView> witnesses) {
+        if (ServerView.isDeclaredLost(node.clusterInfo())) {
             return Standing.DECLARED_LOST;
         }
         if (node.nodes().isEmpty()) {
@@ -244,33 +244,33 @@ public final class SearchRules {
         return 2 * listing(node, witnesses) < witnesses.size() ? Standing.REMOVED : Standing.MEMBER;
     }
 
-    private static boolean isDecided(NodeView node, List<NodeView> answers, int asked) {
-        List<NodeView> witnesses = witnesses(node, answers);
+    private static boolean isDecided(ServerView node, List<ServerView> answers, int asked) {
+        List<ServerView> witnesses = witnesses(node, answers);
         long listing = listing(node, witnesses);
         return identity(node, witnesses).isPresent()
                 && (2 * listing >= asked || 2 * (witnesses.size() - listing) > asked);
     }
 
-    private static long listing(NodeView node, List<NodeView> witnesses) {
+    private static long listing(ServerView node, List<ServerView> witnesses) {
         return witnesses.stream().filter(witness -> witness.lists(node)).count();
     }
 
-    private static Optional<ClusterIdentity> identity(NodeView node, List<NodeView> witnesses) {
+    private static Optional<ClusterIdentity> identity(ServerView node, List<ServerView> witnesses) {
         return Stream.concat(Stream.of(node), witnesses.stream())
                 .flatMap(view -> view.identity().stream())
                 .findFirst();
     }
 
     /// {@return those of the answers that come from the node's cluster}
-    private static List<NodeView> witnesses(NodeView node, List<NodeView> answers) {
+    private static List<ServerView> witnesses(ServerView node, List<ServerView> answers) {
         return answers.stream()
-                .filter(peer -> !NodeView.isDeclaredLost(peer.clusterInfo()))
+                .filter(peer -> !ServerView.isDeclaredLost(peer.clusterInfo()))
                 .filter(peer -> isSameCluster(node, peer))
                 .toList();
     }
 
     /// Without ids, it is not enough that the node lists the peer, which may have been reset and put into another cluster since.
-    private static boolean isSameCluster(NodeView node, NodeView peer) {
+    private static boolean isSameCluster(ServerView node, ServerView peer) {
         if (node.identity().isPresent() && peer.identity().isPresent()) {
             return node.identity().get().isSameCluster(peer.identity().get());
         }

@@ -25,7 +25,7 @@ class SearchRulesTest {
     private static final String SHOP = "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa";
     private static final String OTHER = "bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb";
 
-    private final Map<HostPort, NodeView> running = new HashMap<>();
+    private final Map<HostPort, ServerView> running = new HashMap<>();
     private final List<HostPort> asked = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
 
@@ -54,7 +54,7 @@ class SearchRulesTest {
                         .collect(Collectors.joining());
         running.put(
                 at(node),
-                new NodeView(
+                new ServerView(
                         at(node),
                         ClusterNodesParser.parse(lines),
                         new HashMap<>(Map.of("cluster_id", id))));
@@ -69,15 +69,15 @@ class SearchRulesTest {
         return new SearchRules(
                 new SearchRules.Network() {
                     @Override
-                    public Optional<NodeView> ask(HostPort address) {
+                    public Optional<ServerView> ask(HostPort address) {
                         asked.add(address);
                         return Optional.ofNullable(running.get(address));
                     }
 
                     @Override
-                    public List<NodeView> askPeers(
-                            NodeView node, List<HostPort> peers, SearchRules.Enough enough) {
-                        var views = new ArrayList<NodeView>();
+                    public List<ServerView> askPeers(
+                            ServerView node, List<HostPort> peers, SearchRules.Enough enough) {
+                        var views = new ArrayList<ServerView>();
                         for (HostPort peer : peers) {
                             if (!enough.test(views, peers.size())) {
                                 ask(peer).ifPresent(views::add);
@@ -264,7 +264,8 @@ class SearchRulesTest {
         running.computeIfPresent(
                 at(1),
                 (address, view) ->
-                        new NodeView(address, view.nodes(), Map.of("cluster_declared_lost", "1")));
+                        new ServerView(
+                                address, view.nodes(), Map.of("cluster_declared_lost", "1")));
         assertThat(found(1)).isEqualTo(at(2));
 
         running.keySet().retainAll(all(1));

@@ -182,8 +182,8 @@ public final class StreamClaimCommands {
     private static long claimedBytes(StreamValue stream, boolean justIds) {
         StreamCursor entry = stream.cursor();
         return justIds
-                ? ReadBudget.idBytes(stream, entry.ms(), entry.seq())
-                : ReadBudget.entryBytes(stream, entry);
+                ? ReadShares.idBytes(stream, entry.ms(), entry.seq())
+                : ReadShares.entryBytes(stream, entry);
     }
 
     private static int consumer(CommandContext ctx, StreamValue stream, int group, Args args) {
@@ -318,7 +318,7 @@ public final class StreamClaimCommands {
                 at = groups.next(at), seen++) {
             if (!stream.find(stream.cursor(), groups.ms(at), groups.seq(at))) {
                 missing.set(seen);
-                bytes += ReadBudget.idBytes(stream, groups.ms(at), groups.seq(at));
+                bytes += ReadShares.idBytes(stream, groups.ms(at), groups.seq(at));
                 found++;
             } else if (groups.isIdle(groups.delivery(at), minIdleMs, ctx.unixMs())) {
                 bytes += claimedBytes(stream, justIds);

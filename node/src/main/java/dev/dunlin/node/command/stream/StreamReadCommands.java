@@ -80,7 +80,7 @@ public final class StreamReadCommands {
                 Math.min(entries, request.entriesMax()),
                 keyBytes + args.bytes(request.group()) + args.bytes(request.group() + 1));
         if (measures && !ctx.client().fromPrimary()) {
-            var budget = new ReadBudget(ctx, args, request, reply.resp3());
+            var budget = new ReadShares(ctx, args, request, reply.resp3());
             long[] _ = budget.divide();
             reply.requireRoom(budget.bytes());
         }
@@ -235,7 +235,7 @@ public final class StreamReadCommands {
         var behind = new StreamId();
         long[] counts =
                 request.limitsWholeReply()
-                        ? new ReadBudget(ctx, args, request, reply.resp3()).divide()
+                        ? new ReadShares(ctx, args, request, reply.resp3()).divide()
                         : null;
         long ready =
                 counts == null
@@ -251,11 +251,11 @@ public final class StreamReadCommands {
         for (int i = 0; i < request.streams(); i++) {
             StreamValue stream = Streams.read(ctx, args, request.key(i));
             long count = counts == null ? request.count() : counts[i];
-            if (count == ReadBudget.NOT_REACHED) {
+            if (count == ReadShares.NOT_REACHED) {
                 break;
             }
             boolean serves =
-                    count != ReadBudget.LEFT_OUT && isReady(ctx, stream, args, request, i, behind);
+                    count != ReadShares.LEFT_OUT && isReady(ctx, stream, args, request, i, behind);
             if (serves) {
                 if (!reply.resp3()) {
                     reply.array(2);
@@ -264,7 +264,7 @@ public final class StreamReadCommands {
             }
             if (stream != null && request.ofGroup()) {
                 serveGroup(
-                        ctx, stream, args, request, i, serves ? count : ReadBudget.LEFT_OUT, reply);
+                        ctx, stream, args, request, i, serves ? count : ReadShares.LEFT_OUT, reply);
             } else if (stream != null && serves) {
                 behind.increment();
                 Streams.replyRange(
@@ -291,7 +291,7 @@ public final class StreamReadCommands {
         return ready;
     }
 
-    /// @param count the most entries, 0 for all; with [ReadBudget#LEFT_OUT], the consumer is only marked as seen
+    /// @param count the most entries, 0 for all; with [ReadShares#LEFT_OUT], the consumer is only marked as seen
     private static void serveGroup(
             CommandContext ctx,
             StreamValue stream,
@@ -305,7 +305,7 @@ public final class StreamReadCommands {
             return;
         }
         int consumer = consumer(ctx, stream, args, request, number);
-        if (count == ReadBudget.LEFT_OUT) {
+        if (count == ReadShares.LEFT_OUT) {
             return;
         }
         StreamId behind = request.behind(number, new StreamId());

@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.pressure;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.dunlin.node.pressure.Demand.Kind;
+import dev.dunlin.node.pressure.QueuePlace.Turn;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/// Decides who goes on when clients lack room and nobody is freeing any, so that waiting would not help.
+///
+/// Thread: owned by the node's loop.
+final class MemoryStallRules {
+    /// The log or a snapshot may return memory within this time. After it, what does not fit is refused.
+    static final long STALLED_MS_MAX = 10_000;
+
+    private static final long NOT_STALLED = -1;
+
+    private static final Comparator<QueuePlace> MOST_INPUT_FIRST =
+            Comparator.<QueuePlace>comparingLong(place -> -place.inputBytes)
+                    .thenComparingLong(place -> place.ticket);
+
+    private final Overtakers overtakers;
+    private long stalledSinceMs = NOT_STALLED;
+    private boolean awaitsOvertakers;
+
+    /// As of the last time that clients lacked room.
+    private Holdings holdings = new Holdings(0, 0, 0, 0);
+
+    MemoryStallRules(Overtakers overtakers) {
+        this.overtakers = overtakers;
+    }
+
+    /// {@return whether a demand fits if it ignores its mark and its turn}
+    ///
+    /// A client that holds input may take the reserve and the slack, because it can free that input only by finishing. A reply may not, except for the
+    /// part that clients behind it hold.
+    boolean fitsBeyondMark(QueuePlace place, Demand demand, PressureRules rules) {
+        return demand.isQuick() || missingBytes(place, demand, rules) <= 0;
+    }
+
+    private long missingBytes(QueuePlace place, Demand demand, PressureRules rules) {
+        if (demand.kind() == Kind.COPIES && place.inputBytes > 0) {
+            return demand.bytes() - rules.momentaryBytes();
+        }
+        long keptBytes =
+                place.inputBytes > 0
+                        ? -rules.slackBytes()
+                        : Math.max(
+                                0,
+                                rules.reserveBytes()
+                                        - overtakers.bytesBeside(place)
+                                        - holdings.unaskedBytes());
+        return rules.takenBytes() + demand.bytes() + keptBytes - rules.roomBytes();
+    }
+
+    void ended() {
+        stalledSinceMs = NOT_STALLED;
+        awaitsOvertakers = false;
+    }
+
+    /// {@return whether a client lacks only the memory of overtakers} Then no more may overtake.
+    boolean awaitsOvertakers() {
+        return awaitsOvertakers;
+    }
+
+    void resolve(Blocked blocked, Meter meter, BiConsumer<QueuePlace, Turn> resume) {
+        if (!blocked.lackRoom()) {
+            ended();
+            return;
+        }
+        holdings = Holdings.of(meter.places(), overtakers);
+        PressureRules rules = meter.rules(0, 0);
+        if (holdings.freeingBytes() > rules.negligibleBytes()) {
+            ended();
+            return;
+        }
+        if (resolveSized(blocked, meter, resume)
+                || holdings.overtakingBytes() > rules.negligibleBytes()
+                || holdings.messageBytes() > rules.reserveBytes()) {
+            return;
+        }
+        long takenBytesMax = rules.takenBytes() + rules.negligibleBytes() - holdings.freeingBytes();
+        for (QueuePlace place : blocked.quick) {
+            if (place.demand != null && meter.rules(0, 0).takenBytes() <= takenBytesMax) {
+                resume.accept(place, Turn.BEYOND_MARK);
+            }
+        }
+    }
+
+    /// {@return whether a client was resumed}
+    private boolean resolveSized(
+            Blocked blocked, Meter meter, BiConsumer<QueuePlace, Turn> resume) {
+        PressureRules rules = meter.rules(0, 0);
+        List<QueuePlace> candidates = candidates(blocked, meter);
+        awaitsOvertakers = false;
+        for (QueuePlace place : candidates) {
+            long missingBytes = missingBytes(place, requireNonNull(place.demand), rules);
+            if (missingBytes <= 0) {
+                ended();
+                resume.accept(place, Turn.BEYOND_MARK);
+                return true;
+            }
+            long creditedBytes =
+                    place.inputBytes > 0
+                            ? 0
+                            : Math.max(0, rules.reserveBytes() - holdings.unaskedBytes());
+            if (missingBytes <= holdings.overtakingBytes() - creditedBytes) {
+                ended();
+                awaitsOvertakers = true;
+                return false;
+            }
+            if (missingBytes <= holdings.freeingBytes()) {
+                break;
+            }
+        }
+        if (candidates.isEmpty()) {
+            ended();
+            return false;
+        }
+        stalledSinceMs = stalledSinceMs == NOT_STALLED ? meter.nowMs() : stalledSinceMs;
+        // Refusing the one that holds most helps the others most.
+        QueuePlace refused = candidates.stream().min(MOST_INPUT_FIRST).orElseThrow();
+        blocked.stalledMs = meter.nowMs() - stalledSinceMs;
+        blocked.missingBytes = missingBytes(refused, requireNonNull(refused.demand), rules);
+        boolean neverFits =
+                blocked.missingBytes > rules.takenBytes() - refused.holder.bufferBytes()
+                        && rules.hasMostOfItsRoom()
+                        && refused.backlogBytes == 0;
+        if (!neverFits && blocked.stalledMs <= STALLED_MS_MAX) {
+            return false;
+        }
+        resume.accept(refused, Turn.LAST);
+        return true;
+    }
+
+    /// {@return who may go beyond the mark, the best first} The first in the queue comes before those that hold input.
+    ///
+    /// At first only the largest input may grow, because memory that went to another might keep both from finishing. The others
+    /// follow when neither the log nor subscribers seem to make room for it.
+    private List<QueuePlace> candidates(Blocked blocked, Meter meter) {
+        List<QueuePlace> waiting =
+                Stream.concat(blocked.sized.stream(), blocked.behindInput.stream())
+                        .filter(place -> place.demand != null)
+                        .toList();
+        if (blocked.sized.isEmpty() || waiting.isEmpty()) {
+            return List.of();
+        }
+        QueuePlace largest = Collections.min(waiting, MOST_INPUT_FIRST);
+        boolean othersMayGrow =
+                meter.nowMs() - largest.waitsSinceMs > STALLED_MS_MAX / 2
+                        && missingBytes(largest, requireNonNull(largest.demand), meter.rules(0, 0))
+                                > holdings.messageBytes();
+        List<QueuePlace> candidates = new ArrayList<>();
+        QueuePlace first = waiting.getFirst();
+        if (!wantsInput(first) || largest.inputBytes == 0) {
+            candidates.add(first);
+        }
+        List<QueuePlace> holders =
+                waiting.stream()
+                        .filter(place -> place.inputBytes > 0)
+                        .sorted(MOST_INPUT_FIRST)
+                        .toList();
+        holders.stream()
+                .filter(place -> !wantsInput(place) || place.inputBytes == largest.inputBytes)
+                .forEach(candidates::add);
+        if (othersMayGrow) {
+            // A pipeline frees its replies too, whereas a transaction ends by needing more.
+            waiting.stream()
+                    .filter(QueuePlace::hasBacklog)
+                    .sorted(MOST_INPUT_FIRST)
+                    .forEach(candidates::add);
+            candidates.addAll(holders);
+        }
+        return candidates;
+    }
+
+    private static boolean wantsInput(QueuePlace place) {
+        return place.demand != null && place.demand.kind() == Kind.INPUT;
+    }
+}
