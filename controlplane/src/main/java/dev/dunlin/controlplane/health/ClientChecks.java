@@ -94,11 +94,11 @@ final class ClientChecks {
         List<HostPort> nodes =
                 snapshot.answering(node ->
                         Info.number(snapshot.infoOf(node), "maxmemory", 0)
-                                > fittingBytes(snapshot.infoOf(node)));
+                                > NodeMemory.fittingBytes(snapshot.infoOf(node)));
         // The advised command changes all nodes, so its size must fit all of them.
         long mib =
                 snapshot.topology().nodes().stream()
-                        .mapToLong(node -> fittingBytes(snapshot.infoOf(node)) >> 20)
+                        .mapToLong(node -> NodeMemory.fittingBytes(snapshot.infoOf(node)) >> 20)
                         .min()
                         .orElse(0);
         add(
@@ -111,13 +111,6 @@ final class ClientChecks {
                         : Remedy.clusterctl("config set", "maxmemory=" + mib + "mb")
                                 .noting(
                                         "if the data is smaller; otherwise raise the memory limit"));
-    }
-
-    /// Nodes without a memory limit, and those of version 1.2.0 or older, cannot tell.
-    private static long fittingBytes(Map<String, String> info) {
-        return Info.number(info, "process_memory_limit", 0) == 0
-                ? Long.MAX_VALUE
-                : Info.number(info, "maxmemory_fitting", Long.MAX_VALUE);
     }
 
     /// The connections of replicas count towards the limit, but are not among `connected_clients`.

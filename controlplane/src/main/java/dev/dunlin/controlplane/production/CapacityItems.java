@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane.production;
 
 import dev.dunlin.base.cluster.Info;
+import dev.dunlin.base.cluster.NodeMemory;
 import dev.dunlin.controlplane.health.Remedy;
 import dev.dunlin.controlplane.production.Inspection.Member;
 import java.util.Collection;
@@ -73,7 +74,7 @@ final class CapacityItems {
                 members,
                 node -> limitBytes(node) == 0,
                 "NO_MEMORY_LIMIT",
-                "without maxmemory, the kernel kills the node when memory runs out",
+                "without maxmemory, the data can take all memory, and the kernel may kill the node",
                 check.isInChart()
                         ? Remedy.clusterctl("config unset maxmemory")
                                 .noting(
@@ -106,7 +107,7 @@ final class CapacityItems {
                                 keep));
     }
 
-    /// {@return a limit that fits every machine, or a placeholder if the data would nearly fill it}
+    /// {@return a limit that fits every machine and memory limit, or a placeholder if the data would nearly fill it}
     private static String advice(List<Member> members, Collection<List<Member>> machines) {
         long shareBytes =
                 machines.stream()
@@ -114,7 +115,11 @@ final class CapacityItems {
                         .min()
                         .orElse(0);
         // A node holds at most 31 GiB.
-        long mib = Math.min(shareBytes / MIB * MEMORY_PERCENT_ADVISED / 100, 31 << 10);
+        long machineMib = Math.min(shareBytes / MIB * MEMORY_PERCENT_ADVISED / 100, 31 << 10);
+        long mib =
+                members.stream()
+                        .mapToLong(node -> NodeMemory.fittingBytes(node.info()) / MIB)
+                        .reduce(machineMib, Math::min);
         boolean fits =
                 members.stream()
                         .allMatch(node ->

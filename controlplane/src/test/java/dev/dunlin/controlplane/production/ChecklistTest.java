@@ -374,6 +374,13 @@ class ChecklistTest {
     }
 
     @Test
+    void givenAProcessLimitBelowTheMachine_whenMaxmemoryIsAdvised_thenItFitsThatLimit() {
+        info.putAll(
+                pairs("maxmemory=0 process_memory_limit=536870912 maxmemory_fitting=230686720"));
+        assertThat(remedies()).containsExactly("clusterctl config set maxmemory=220mb");
+    }
+
+    @Test
     void givenPodsOfTheChart_whenAnItemFails_thenTheRemedySetsAValue() {
         hostname = ",cache-dunlin-shard-0-1.shop.svc.cluster.local";
         info.put("aof_enabled", "0");

@@ -53,6 +53,14 @@ public record NodeMemory(
                 number(info, "evicted_keys"));
     }
 
+    /// {@return the largest `maxmemory` that fits the limit of the node's process} It is [#UNLIMITED] for a node without
+    /// such a limit, and for one of version 1.2.0 or older, which cannot tell.
+    public static long fittingBytes(Map<String, String> info) {
+        return number(info, "process_memory_limit") == 0
+                ? UNLIMITED
+                : Info.number(info, "maxmemory_fitting", UNLIMITED);
+    }
+
     private static long number(Map<String, String> info, String field) {
         return Math.max(0, Info.number(info, field, 0));
     }
