@@ -18,7 +18,9 @@ import java.util.Set;
 ///
 /// Thread: that of the replay.
 final class EarlierValues {
-    private static final int FIRST_COPY_DATABASE = Staging.DATABASES / 2;
+    /// The most databases that a cluster can have.
+    static final int FIRST_COPY_DATABASE = 1024;
+
     private static final long NAME_BYTES_MAX = 128 << 20;
     private static final int NAME_OVERHEAD_BYTES = 110;
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread: one at a time.
 public final class Staging {
     /// How many the node needs: the most that a cluster can have, and as many for [EarlierValues].
-    public static final int DATABASES = 2048;
+    public static final int DATABASES = 2 * EarlierValues.FIRST_COPY_DATABASE;
 
     /// Starts an empty standalone node. Its `maxmemory` limits how much is replayed at once.
     @FunctionalInterface
