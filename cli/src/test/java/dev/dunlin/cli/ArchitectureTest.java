@@ -11,7 +11,7 @@ import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import dev.dunlin.backup.load.Approval;
+import dev.dunlin.backup.load.model.Approval;
 import dev.dunlin.base.discovery.Leads;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.base.ClientCredentials;

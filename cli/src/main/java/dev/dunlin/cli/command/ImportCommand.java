@@ -4,11 +4,11 @@ package dev.dunlin.cli.command;
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.backup.ClusterTag;
-import dev.dunlin.backup.load.Cutover;
-import dev.dunlin.backup.load.FileInput;
-import dev.dunlin.backup.load.LiveImport;
 import dev.dunlin.backup.load.Load;
-import dev.dunlin.backup.load.LoadCounts;
+import dev.dunlin.backup.load.live.Cutover;
+import dev.dunlin.backup.load.live.LiveImport;
+import dev.dunlin.backup.load.model.LoadCounts;
+import dev.dunlin.backup.load.replay.FileInput;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.base.CliException;

@@ -3,9 +3,9 @@ package dev.dunlin.cli.command;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.backup.load.KeyChanges;
-import dev.dunlin.backup.load.LoadCounts;
-import dev.dunlin.backup.load.LoadOptions;
+import dev.dunlin.backup.load.model.KeyChanges;
+import dev.dunlin.backup.load.model.LoadCounts;
+import dev.dunlin.backup.load.model.LoadOptions;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.setaside.CopyHolder;

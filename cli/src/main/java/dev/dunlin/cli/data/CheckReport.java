@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.data;
 
-import dev.dunlin.backup.load.Survey;
+import dev.dunlin.backup.load.live.Survey;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.Words;
 import java.util.ArrayList;

@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.backup.configuration.SourceConfiguration;
-import dev.dunlin.backup.load.Input;
-import dev.dunlin.backup.load.Survey;
+import dev.dunlin.backup.load.live.Survey;
+import dev.dunlin.backup.load.replay.Input;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.Servers;
 import java.io.IOException;

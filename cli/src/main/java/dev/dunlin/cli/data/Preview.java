@@ -4,8 +4,8 @@ package dev.dunlin.cli.data;
 import static java.util.Objects.requireNonNull;
 
 import dev.dunlin.backup.ClusterTag;
-import dev.dunlin.backup.load.Approval;
-import dev.dunlin.backup.load.KeyChanges;
+import dev.dunlin.backup.load.model.Approval;
+import dev.dunlin.backup.load.model.KeyChanges;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.cli.base.CliException;

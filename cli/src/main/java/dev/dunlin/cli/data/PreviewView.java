@@ -4,8 +4,8 @@ package dev.dunlin.cli.data;
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.backup.ClusterTag;
-import dev.dunlin.backup.load.KeyChanges;
-import dev.dunlin.backup.load.KeyCount;
+import dev.dunlin.backup.load.model.KeyChanges;
+import dev.dunlin.backup.load.model.KeyCount;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.advice.AdvisedCommand;
 import dev.dunlin.cli.output.Document;

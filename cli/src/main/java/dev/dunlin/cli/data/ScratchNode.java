@@ -4,7 +4,7 @@ package dev.dunlin.cli.data;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.management.OperatingSystemMXBean;
-import dev.dunlin.backup.load.Staging;
+import dev.dunlin.backup.load.staging.Staging;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.server.Servers;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.data;
 
-import dev.dunlin.backup.load.LoadCounts;
+import dev.dunlin.backup.load.model.LoadCounts;
 import dev.dunlin.backup.setaside.CopySearch;
 import dev.dunlin.backup.setaside.ListedCopy;
 import dev.dunlin.cli.data.Results.Result;

@@ -3,7 +3,7 @@ package dev.dunlin.cli.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.backup.load.Survey;
+import dev.dunlin.backup.load.live.Survey;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;

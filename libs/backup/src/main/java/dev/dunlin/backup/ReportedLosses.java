@@ -4,7 +4,7 @@ package dev.dunlin.backup;
 import static dev.dunlin.base.advice.Advice.clusterctl;
 import static dev.dunlin.base.advice.Advice.commandName;
 
-import dev.dunlin.backup.load.ChosenSlots;
+import dev.dunlin.backup.load.model.ChosenSlots;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;

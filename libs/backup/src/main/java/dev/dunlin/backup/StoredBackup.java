@@ -4,8 +4,8 @@ package dev.dunlin.backup;
 import static dev.dunlin.base.advice.Advice.clusterctl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.backup.load.Input;
-import dev.dunlin.backup.load.Replay;
+import dev.dunlin.backup.load.replay.Input;
+import dev.dunlin.backup.load.replay.Replay;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.BlockInput;
 import dev.dunlin.backup.run.Parallel;

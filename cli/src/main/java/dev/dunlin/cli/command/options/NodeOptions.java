@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.options;
 
-import dev.dunlin.backup.load.Staging;
+import dev.dunlin.backup.load.staging.Staging;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Environment;
 import dev.dunlin.cli.base.ExitCode;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.transfer;
 
-import dev.dunlin.backup.load.KeyPattern;
+import dev.dunlin.backup.load.model.KeyPattern;
 import dev.dunlin.cli.base.CliException;
 
 /// Reads a pattern for keys from the command line.

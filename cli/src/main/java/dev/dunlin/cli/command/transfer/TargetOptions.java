@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.transfer;
 
-import dev.dunlin.backup.load.ChosenSlots;
-import dev.dunlin.backup.load.KeyPattern;
 import dev.dunlin.backup.load.Load;
-import dev.dunlin.backup.load.LoadOptions;
+import dev.dunlin.backup.load.model.ChosenSlots;
+import dev.dunlin.backup.load.model.KeyPattern;
+import dev.dunlin.backup.load.model.LoadOptions;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.data.DataRun;

@@ -6,7 +6,7 @@ import static dev.dunlin.base.advice.Advice.clusterctl;
 import dev.dunlin.backup.archive.PointInTime;
 import dev.dunlin.backup.archive.RestoreTime;
 import dev.dunlin.backup.archive.WriteFilter;
-import dev.dunlin.backup.load.KeyPattern;
+import dev.dunlin.backup.load.model.KeyPattern;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.cli.base.CliException;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package dev.dunlin.backup.archive;
 
 import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.backup.StoredBackup;
-import dev.dunlin.backup.load.Staging;
+import dev.dunlin.backup.load.staging.Staging;
 import dev.dunlin.backup.run.BackupException;
 import java.io.IOException;
 import java.time.Instant;

@@ -2,7 +2,7 @@
 package dev.dunlin.backup.archive;
 
 import dev.dunlin.backup.feed.Write;
-import dev.dunlin.backup.load.KeyPattern;
+import dev.dunlin.backup.load.model.KeyPattern;
 import dev.dunlin.backup.log.CommandText;
 import dev.dunlin.backup.log.KeysOfWrite;
 import java.util.List;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.compare;
 
-import dev.dunlin.backup.load.KeyPattern;
+import dev.dunlin.backup.load.model.KeyPattern;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

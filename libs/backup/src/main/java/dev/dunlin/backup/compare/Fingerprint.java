@@ -3,7 +3,7 @@ package dev.dunlin.backup.compare;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.backup.load.DeferredExpiry;
+import dev.dunlin.backup.load.write.DeferredExpiry;
 import dev.dunlin.base.Digests;
 import dev.dunlin.formats.memory.Blob;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@ package dev.dunlin.backup.compare;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.backup.load.KeyPattern;
+import dev.dunlin.backup.load.model.KeyPattern;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.source.PartSize;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.feed;
 
-import dev.dunlin.backup.load.ValueRebuild;
+import dev.dunlin.backup.load.replay.ValueRebuild;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Notices;
 import dev.dunlin.backup.run.Parallel;

@@ -4,7 +4,31 @@ package dev.dunlin.backup.load;
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.backup.configuration.LibraryRestorer;
-import dev.dunlin.backup.load.MemoryCheck.Purpose;
+import dev.dunlin.backup.load.check.DryRunOutput;
+import dev.dunlin.backup.load.check.KeyComparison;
+import dev.dunlin.backup.load.check.KeySample;
+import dev.dunlin.backup.load.check.LoadedLibraries;
+import dev.dunlin.backup.load.check.MemoryCheck;
+import dev.dunlin.backup.load.check.MemoryCheck.Purpose;
+import dev.dunlin.backup.load.model.Approval;
+import dev.dunlin.backup.load.model.ChosenSlots;
+import dev.dunlin.backup.load.model.KeyChanges;
+import dev.dunlin.backup.load.model.LoadCounts;
+import dev.dunlin.backup.load.model.LoadLosses;
+import dev.dunlin.backup.load.model.LoadOptions;
+import dev.dunlin.backup.load.replay.Input;
+import dev.dunlin.backup.load.replay.NeedsStaging;
+import dev.dunlin.backup.load.replay.Pass;
+import dev.dunlin.backup.load.replay.Replay;
+import dev.dunlin.backup.load.staging.Staging;
+import dev.dunlin.backup.load.write.DeferredExpiry;
+import dev.dunlin.backup.load.write.ExpiryHold;
+import dev.dunlin.backup.load.write.ExpiryRestorer;
+import dev.dunlin.backup.load.write.Pipelines;
+import dev.dunlin.backup.load.write.Probes;
+import dev.dunlin.backup.load.write.RestoreHold;
+import dev.dunlin.backup.load.write.Target;
+import dev.dunlin.backup.load.write.TargetFlushes;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
@@ -63,7 +87,7 @@ public final class Load {
         recorder = new LoadRecorder(servers, progress);
     }
 
-    LoadRecorder recorder() {
+    public LoadRecorder recorder() {
         return recorder;
     }
 
@@ -77,7 +101,7 @@ public final class Load {
     }
 
     /// {@return the limits for reading a source key by key}
-    ReadBudget readBudget() {
+    public ReadBudget readBudget() {
         return ReadBudget.of(progress, options.skipMemoryCheck());
     }
 
@@ -97,7 +121,7 @@ public final class Load {
     }
 
     /// Same, for inputs that have passed the check.
-    LoadCounts run(Checked data) throws IOException {
+    public LoadCounts run(Checked data) throws IOException {
         return options.dryRun() ? data.trial().tally() : recorder.record(() -> importChecked(data));
     }
 
@@ -177,7 +201,7 @@ public final class Load {
     }
 
     /// What a load writes, once it has passed the check and its changes were shown.
-    record Checked(
+    public record Checked(
             List<? extends Input> snapshots,
             List<? extends Input> log,
             Pass trial,
@@ -185,7 +209,7 @@ public final class Load {
             Approval approval) {}
 
     /// {@return the trial} Throws unless the user agrees. The load begins here, so call it within [LoadRecorder#record].
-    Pass approved(Checked data) throws IOException {
+    public Pass approved(Checked data) throws IOException {
         data.approval().require(data.changes());
         recorder.start(data.approval().source(), data.trial().target(), data.changes());
         return data.trial();
@@ -258,7 +282,7 @@ public final class Load {
     }
 
     /// {@return the target, once its slots have stable owners} Throws if it accepts no writes, or if it must be empty and is not.
-    Target target() throws IOException {
+    public Target target() throws IOException {
         Target target = servers.withRetries(progress, this::writableTarget);
         if (!target.isWhole() && !target.isCluster()) {
             throw new BackupException(
@@ -296,19 +320,19 @@ public final class Load {
         }
     }
 
-    Progress.Phase begin(String name, List<? extends Input> inputs) {
+    public Progress.Phase begin(String name, List<? extends Input> inputs) {
         return progress.begin(name, inputs.stream().mapToLong(Input::bytes).sum());
     }
 
     /// Reads all inputs to their end without writing.
-    Checked check(Target target, List<? extends Input> inputs, Approval approval)
+    public Checked check(Target target, List<? extends Input> inputs, Approval approval)
             throws IOException {
         RestoreHold.requireNone(target, SlotSet.EMPTY);
         return check(target, inputs, List.of(), Purpose.COPY, approval);
     }
 
     /// Same, if the later writes of the source are copied too.
-    Checked checkToFollow(Target target, List<? extends Input> inputs, Approval approval)
+    public Checked checkToFollow(Target target, List<? extends Input> inputs, Approval approval)
             throws IOException {
         RestoreHold.requireNone(target, SlotSet.EMPTY);
         return check(target, inputs, List.of(), Purpose.COPY_WITH_WRITES, approval);
@@ -400,14 +424,14 @@ public final class Load {
 
     /// Makes the target ready to be written to. Its state is read again, because the check may have
     /// taken long.
-    Pass prepare(Pass trial) throws IOException {
+    public Pass prepare(Pass trial) throws IOException {
         Target target = withRoom(target());
         state = State.PARTIAL;
         return begin(trial, target, Pass.Log.NONE, null);
     }
 
     /// Same as [#prepare], for a log that clients may watch. No key may expire before that log says so.
-    Pass prepareForLog(Pass trial, ExpiryHold expiry) throws IOException {
+    public Pass prepareForLog(Pass trial, ExpiryHold expiry) throws IOException {
         Target target = target();
         boolean shifts = !expiry.take(target);
         if (shifts) {
@@ -480,7 +504,7 @@ public final class Load {
     }
 
     /// Throws if the target may have lost what it has acknowledged.
-    void confirm(Pass pass) throws IOException {
+    public void confirm(Pass pass) throws IOException {
         servers.requireUnchanged(pass.target().shards());
         requireKept(pass);
         for (Shard shard : pass.target().shards()) {
@@ -497,7 +521,7 @@ public final class Load {
     }
 
     /// Throws if the target has evicted keys, or another client has flushed it.
-    void requireKept(Pass pass) throws IOException {
+    public void requireKept(Pass pass) throws IOException {
         // A logged command is counted before it is sent, so the target is asked first.
         if (TargetFlushes.count(pass.target()) > flushesBefore
                 && pass.tally().mayFlush().sum() == 0) {
@@ -523,7 +547,7 @@ public final class Load {
         progress.note("warning: " + keys + " keys were evicted to make room");
     }
 
-    void releaseTimes(Pass pass) throws IOException {
+    public void releaseTimes(Pass pass) throws IOException {
         if (pass.held() != null && pass.held().holdsAny()) {
             ExpiryRestorer.run(servers, pass.held().holdsFields(), progress);
         }

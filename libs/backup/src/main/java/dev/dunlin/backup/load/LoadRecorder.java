@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import dev.dunlin.backup.load.model.Approval;
+import dev.dunlin.backup.load.model.KeyChanges;
+import dev.dunlin.backup.load.model.KeyCount;
+import dev.dunlin.backup.load.model.LoadCounts;
+import dev.dunlin.backup.load.write.Target;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Link;
@@ -28,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// A report that no node accepts causes a warning, and never fails the load.
 ///
 /// Thread: the load's.
-final class LoadRecorder {
+public final class LoadRecorder {
     /// Enough to outlast the loss of some nodes. More would only make the INFO of a large cluster longer.
     private static final int NODES_MAX = 7;
 
@@ -54,7 +59,7 @@ final class LoadRecorder {
     }
 
     /// {@return the result} If the work calls [#start], its end is reported, however it ends.
-    <T> T record(Servers.Attempt<T> work) throws IOException {
+    public <T> T record(Servers.Attempt<T> work) throws IOException {
         State end = State.FAILED;
         try {
             T result = work.run();

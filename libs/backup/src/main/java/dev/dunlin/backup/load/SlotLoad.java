@@ -2,6 +2,14 @@
 package dev.dunlin.backup.load;
 
 import dev.dunlin.backup.configuration.LibraryRestorer;
+import dev.dunlin.backup.load.model.Approval;
+import dev.dunlin.backup.load.model.LoadCounts;
+import dev.dunlin.backup.load.model.LoadOptions;
+import dev.dunlin.backup.load.replay.Input;
+import dev.dunlin.backup.load.replay.Pass;
+import dev.dunlin.backup.load.staging.Staging;
+import dev.dunlin.backup.load.write.RestoreHold;
+import dev.dunlin.backup.load.write.Target;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Link;

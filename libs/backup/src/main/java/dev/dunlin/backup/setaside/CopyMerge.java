@@ -3,13 +3,13 @@ package dev.dunlin.backup.setaside;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.backup.load.Approval;
-import dev.dunlin.backup.load.FileInput;
-import dev.dunlin.backup.load.Input;
 import dev.dunlin.backup.load.Load;
-import dev.dunlin.backup.load.LoadCounts;
-import dev.dunlin.backup.load.LoadOptions;
-import dev.dunlin.backup.load.Staging;
+import dev.dunlin.backup.load.model.Approval;
+import dev.dunlin.backup.load.model.LoadCounts;
+import dev.dunlin.backup.load.model.LoadOptions;
+import dev.dunlin.backup.load.replay.FileInput;
+import dev.dunlin.backup.load.replay.Input;
+import dev.dunlin.backup.load.staging.Staging;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.setaside;
 
-import dev.dunlin.backup.load.ChosenSlots;
+import dev.dunlin.backup.load.model.ChosenSlots;
 import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotSet;
 import org.jspecify.annotations.Nullable;

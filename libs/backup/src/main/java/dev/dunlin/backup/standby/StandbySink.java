@@ -9,7 +9,7 @@ import dev.dunlin.backup.feed.FeedRules;
 import dev.dunlin.backup.feed.LossRules;
 import dev.dunlin.backup.feed.Sink;
 import dev.dunlin.backup.feed.Write;
-import dev.dunlin.backup.load.ValueRebuild;
+import dev.dunlin.backup.load.replay.ValueRebuild;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Notices;
 import dev.dunlin.backup.run.Parallel;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.backup.feed.Change;
 import dev.dunlin.backup.feed.Write;
-import dev.dunlin.backup.load.KeyPattern;
+import dev.dunlin.backup.load.model.KeyPattern;
 import dev.dunlin.formats.rdb.ValueCommands;
 import java.util.List;
 import java.util.Set;

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.load.model;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.dunlin.formats.codec.Glob;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
+
+/// A pattern for keys, as in SCAN MATCH.
+///
+/// Thread: any.
+public final class KeyPattern {
+    private final Glob glob;
+
+    public KeyPattern(String pattern) {
+        glob = new Glob(pattern.getBytes(UTF_8));
+    }
+
+    public synchronized boolean matches(byte[] key) {
+        ByteBuf copy = PooledByteBufAllocator.DEFAULT.directBuffer(Math.max(1, key.length));
+        try {
+            return glob.matchesAll()
+                    || glob.matches(copy.writeBytes(key).memoryAddress(), key.length);
+        } finally {
+            copy.release();
+        }
+    }
+}

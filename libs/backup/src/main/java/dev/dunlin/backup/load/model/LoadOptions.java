@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.load.model;
+
+import org.jspecify.annotations.Nullable;
+
+/// What the user has chosen for a restore or an import.
+///
+/// @param database the only database to take, which becomes database 0; null for all
+/// @param keys the only keys of snapshots to take, and then no functions; null for all
+/// @param slots the only slots to change; unless that is all of them, no functions are taken
+/// @param skipModules whether values and commands of modules that Dunlin lacks are left out instead
+///     of refused
+/// @param skipMemoryCheck whether data that seems too large for the target gets a warning instead
+///     of a refusal
+/// @param newerVersions whether RDB versions that are newer than all known ones are tried, whatever the target says
+public record LoadOptions(
+        Existing existing,
+        @Nullable Integer database,
+        @Nullable KeyPattern keys,
+        ChosenSlots slots,
+        boolean skipModules,
+        boolean skipMemoryCheck,
+        boolean dryRun,
+        boolean newerVersions) {
+    /// {@return options that take everything}
+    public static LoadOptions ofAll(Existing existing, boolean skipMemoryCheck) {
+        return new LoadOptions(
+                existing, null, null, ChosenSlots.ALL, false, skipMemoryCheck, false, false);
+    }
+
+    public LoadOptions asDryRun() {
+        return new LoadOptions(
+                existing, database, keys, slots, skipModules, skipMemoryCheck, true, newerVersions);
+    }
+
+    /// {@return the same options for these keys only, and without functions}
+    public LoadOptions withKeys(KeyPattern only) {
+        return new LoadOptions(
+                existing,
+                database,
+                only,
+                slots,
+                skipModules,
+                skipMemoryCheck,
+                dryRun,
+                newerVersions);
+    }
+
+    /// {@return whether the target's keys stay, so that its clients keep working}
+    public boolean merges() {
+        return existing == Existing.MERGE || existing == Existing.KEEP;
+    }
+
+    public boolean takesFunctions() {
+        return keys == null && slots.equals(ChosenSlots.ALL) && existing != Existing.KEEP;
+    }
+
+    public boolean takes(byte[] key) {
+        return keys == null || keys.matches(key);
+    }
+
+    /// What to do when the target has keys.
+    public enum Existing {
+        REFUSE,
+        /// Replace those of the same name.
+        MERGE,
+        /// Write only the keys that do not exist, each in one step. A log must pass through `Staging` first.
+        KEEP,
+        FLUSH
+    }
+}

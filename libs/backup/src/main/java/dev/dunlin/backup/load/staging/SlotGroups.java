@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.load.staging;
+
+import dev.dunlin.backup.load.check.Footprint;
+import dev.dunlin.backup.load.model.KeyPattern;
+import dev.dunlin.backup.load.replay.UsedSlots;
+import dev.dunlin.backup.load.write.Output;
+import dev.dunlin.backup.load.write.Target;
+import dev.dunlin.backup.log.CommandText;
+import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.base.cluster.SlotSet;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Reads a snapshot and its log, to find which slots can be replayed apart from each other, and how large they are.
+///
+/// Thread: any.
+final class SlotGroups implements Output {
+    /// Slots that commands of the log connect.
+    ///
+    /// @param bytes the memory of their keys in the snapshot
+    record Group(SlotSet slots, long bytes) {}
+
+    private final Target node;
+    private final @Nullable KeyPattern keys;
+    private final SlotSet.Builder matching = SlotSet.builder();
+    private final Map<Integer, Footprint> footprints = new HashMap<>();
+
+    /// A forest, in which the slots of a group have the same root.
+    private final int[] parents = IntStream.range(0, Slot.COUNT).toArray();
+
+    /// @param node knows the keys of commands
+    /// @param keys those that are wanted; null for all
+    SlotGroups(Target node, @Nullable KeyPattern keys) {
+        this.node = node;
+        this.keys = keys;
+    }
+
+    @Override
+    public synchronized void rebuild(int database, int slot, List<byte[]> command) {
+        footprints.computeIfAbsent(slot, _ -> new Footprint()).addRebuilding(command);
+        if (!CommandText.name(command).equals("XGROUP")) {
+            note(command.get(1));
+        }
+    }
+
+    @Override
+    public synchronized void send(int database, int slot, List<byte[]> command) throws IOException {
+        List<byte[]> named = node.keys(CommandText.name(command), command);
+        named.forEach(this::note);
+        if (!named.isEmpty()) {
+            UsedSlots.of(command, named).forEach(other -> parents[root(other)] = root(slot));
+        }
+    }
+
+    private void note(byte[] key) {
+        int slot = Slot.ofKey(key);
+        if (!matching.contains(slot) && (keys == null || keys.matches(key))) {
+            matching.add(slot);
+        }
+    }
+
+    private int root(int slot) {
+        int root = slot;
+        while (parents[root] != root) {
+            parents[root] = parents[parents[root]];
+            root = parents[root];
+        }
+        return root;
+    }
+
+    @Override
+    public void sendToAll(int database, List<byte[]> command) {
+        // It acts on each slot by itself.
+    }
+
+    @Override
+    public void clear(SlotSet slots, int database) {
+        // It acts on each slot by itself.
+    }
+
+    /// {@return the groups that have ever had a wanted key in one of these slots}
+    synchronized List<Group> neededFor(SlotSet slots) {
+        Map<Integer, List<Integer>> byRoot = new LinkedHashMap<>();
+        matching.build()
+                .intersect(slots)
+                .forEach(slot -> byRoot.putIfAbsent(root(slot), new ArrayList<>()));
+        SlotSet.ALL.forEach(slot -> {
+            List<Integer> members = byRoot.get(root(slot));
+            if (members != null) {
+                members.add(slot);
+            }
+        });
+        return byRoot.values().stream().map(this::groupOf).toList();
+    }
+
+    private Group groupOf(List<Integer> slots) {
+        return new Group(
+                SlotSet.of(slots.stream().mapToInt(Integer::intValue).toArray()),
+                slots.stream()
+                        .map(footprints::get)
+                        .filter(Objects::nonNull)
+                        .mapToLong(Footprint::snapshotBytes)
+                        .sum());
+    }
+}

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.load.staging;
+
+import dev.dunlin.backup.load.model.KeyPattern;
+import dev.dunlin.backup.load.model.LoadCounts;
+import dev.dunlin.backup.load.model.LoadOptions;
+import dev.dunlin.backup.load.replay.EarlierValues;
+import dev.dunlin.backup.load.replay.Input;
+import dev.dunlin.backup.load.replay.Pass;
+import dev.dunlin.backup.load.replay.Replay;
+import dev.dunlin.backup.load.write.Target;
+import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.run.Resources;
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.backup.server.Shard;
+import dev.dunlin.base.cluster.SlotSet;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Replays a log in a temporary node, so that the target gets only the result (ADR 58).
+///
+/// Thread: one at a time.
+public final class Staging {
+    /// How many the node needs: the most that a cluster can have, and as many for [EarlierValues].
+    public static final int DATABASES = 2 * EarlierValues.FIRST_COPY_DATABASE;
+
+    /// Starts an empty standalone node. Its `maxmemory` limits how much is replayed at once.
+    @FunctionalInterface
+    public interface Starter {
+        /// @param open stops the node
+        Servers start(Resources open) throws IOException;
+    }
+
+    /// @param keys includes those that have expired since the end of the log
+    /// @param parts how often the node was filled
+    public record Replayed(long keys, int parts) {}
+
+    private final Starter starter;
+    private final Path scratch;
+    private final Resources open;
+    private final Progress progress;
+
+    /// Starts nothing yet.
+    ///
+    /// @param scratch the directory for temporary files
+    public Staging(Starter starter, Path scratch, Resources open, Progress progress) {
+        this.starter = starter;
+        this.scratch = scratch;
+        this.open = open;
+        this.progress = progress;
+    }
+
+    /// Replays `inputs` and then `log`, and keeps nothing.
+    public Replayed replay(List<? extends Input> inputs, List<? extends Input> log)
+            throws IOException {
+        return of(inputs, log, SlotSet.ALL, null).replayAll();
+    }
+
+    /// {@return the data that inputs with their own logs lead to, as a snapshot}
+    public Input of(List<? extends Input> inputs) throws IOException {
+        return of(inputs, List.of(), SlotSet.ALL, null);
+    }
+
+    /// Same, with a log that all `inputs` precede. The result may lack other keys than those that are named here.
+    public StagedInput of(
+            List<? extends Input> inputs,
+            List<? extends Input> log,
+            SlotSet slots,
+            @Nullable KeyPattern keys)
+            throws IOException {
+        progress.begin("starting a temporary node", 0);
+        Servers servers = starter.start(open);
+        List<Shard> shards = servers.shards();
+        servers.ask(
+                shards.getFirst().address(),
+                link -> link.call("CONFIG", "SET", "import-mode", "yes"));
+        var node =
+                new Target(servers, shards, new Target.Scope(SlotSet.ALL, SlotSet.EMPTY, 0, true));
+        var pass =
+                new Pass(
+                        node,
+                        LoadOptions.ofAll(LoadOptions.Existing.REFUSE, true),
+                        inputs.size() == 1 || !log.isEmpty(),
+                        Pass.Log.HIDDEN,
+                        null,
+                        new LoadCounts());
+        List<Input> all = Stream.<Input>concat(inputs.stream(), log.stream()).toList();
+        var groups = new SlotGroups(node, keys);
+        var phase =
+                progress.begin(
+                        "finding the slots to replay", all.stream().mapToLong(Input::bytes).sum());
+        for (Input input : all) {
+            input.read(new Replay(pass, input, groups), phase);
+        }
+        return open.add(
+                new StagedInput(pass, all, slots, groups.neededFor(slots), scratch, progress));
+    }
+}
