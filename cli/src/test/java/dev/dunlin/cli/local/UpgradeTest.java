@@ -38,6 +38,7 @@ class UpgradeTest {
     private static final String VERSION_1_0_0 = "0c5584e7";
     private static final String FIRST_WITH_STANDBY = "3d15536b";
     private static final String FIRST_WITH_JSON = "b7435901";
+    private static final String VERSION_1_2_0 = "ceb2c157";
 
     /// Records a value in a document. The other writes have another result in 1.1.0, and must still leave all copies equal.
     private static final String JSON_WRITES =
@@ -119,7 +120,8 @@ class UpgradeTest {
                         FIRST_WITH_LOSSLESS,
                         VERSION_1_0_0,
                         FIRST_WITH_STANDBY,
-                        FIRST_WITH_JSON);
+                        FIRST_WITH_JSON,
+                        VERSION_1_2_0);
         List<Arguments> cases = new ArrayList<>();
         for (String release : System.getProperty("upgrade.from", all).split(",", -1)) {
             for (String options : List.of("--shards 3", "--durability lossless", "--shards 1")) {
@@ -160,6 +162,49 @@ class UpgradeTest {
 
             assertThat(runOld(release, cluster, node, "config", "get")).contains("100mb");
             assertThat(missing(cluster, acknowledged)).isEmpty();
+        }
+    }
+
+    /// 1.2.0 knows neither the records of flushes and loads, nor their events, nor holds, nor that a cluster is to have no replicas.
+    @ParameterizedTest
+    @ValueSource(strings = {"--durability lossless", "--replicas 0"})
+    void givenAFlushBetweenBackups_whenRolledBackAndUpgradedAgain_thenBothReleasesReadAllFiles(
+            String options) throws Exception {
+        Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+        String place = temp.resolve("backups").toString();
+        Path node = DunlinNode.program(temp);
+        try (var cluster = new TestCluster(temp, node, options.split(" "))) {
+            cluster.up();
+            try (var load = addingLoad(cluster, acknowledged)) {
+                load.awaitWrites(200);
+                load.stop();
+            }
+            cluster.ok("backup", place, "--keep", "1");
+            cluster.ok("call", "--primaries", "FLUSHALL");
+            cluster.ok("restore", place, "--yes");
+            assertThat(cluster.ok("backup", place, "--keep", "1").err()).contains("is held");
+            Await.until(
+                    "the load is an event",
+                    WAIT_MS,
+                    () -> cluster.ok("events").out().contains(" load "));
+            cluster.ok("down");
+
+            program(VERSION_1_2_0);
+            runOld(VERSION_1_2_0, cluster, node, cluster.upArguments());
+            assertAllRun(VERSION_1_2_0, cluster);
+            assertThat(missing(cluster, acknowledged)).isEmpty();
+            assertThat(runOld(VERSION_1_2_0, cluster, node, "events")).contains("FLUSHALL");
+            runOld(VERSION_1_2_0, cluster, node, "config", "set", "maxmemory=100mb", "--yes");
+            runOld(VERSION_1_2_0, cluster, node, "restore", place, "--flush", "--yes");
+            assertThat(missing(cluster, acknowledged)).isEmpty();
+            runOld(VERSION_1_2_0, cluster, node, "down");
+
+            DunlinNode.program(temp);
+            cluster.up();
+            assertThat(missing(cluster, acknowledged)).isEmpty();
+            assertThat(cluster.ok("events").out()).contains(" load ");
+            assertThat(cluster.ok("backup", place, "--list").out()).contains("HELD");
+            assertThat(cluster.ok("config", "get").out()).contains("100mb");
         }
     }
 
