@@ -472,6 +472,14 @@
               </execution>
             </executions>
           </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <!-- For several forks, Surefire loads the test classes in Maven's own JVM, which may be too old for them. -->
+              <forkCount>1</forkCount>
+            </configuration>
+          </plugin>
         </plugins>
       </build>
     </profile>
