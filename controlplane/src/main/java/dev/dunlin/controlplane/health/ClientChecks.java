@@ -30,6 +30,8 @@ final class ClientChecks {
 
     static List<Finding> run(ClusterSnapshot snapshot) {
         var checks = new ClientChecks(snapshot);
+        checks.memory(false);
+        checks.memory(true);
         checks.writes();
         checks.maxMemory();
         checks.add(
@@ -42,16 +44,31 @@ final class ClientChecks {
         return checks.findings;
     }
 
-    private void writes() {
+    /// @param byProcess whether to check the nodes that reach the memory limit of their process before `maxmemory`, or the others
+    private void memory(boolean byProcess) {
+        Predicate<Map<String, String>> chosen =
+                info -> NodeMemory.of(info).limitedByProcess() == byProcess;
+        String limit = byProcess ? "the memory limit of the process" : "maxmemory";
         Remedy moreMemory =
-                Remedy.clusterctl("config set maxmemory=SIZE")
-                        .noting("delete keys, add shards, or raise the limit");
+                byProcess
+                        ? Remedy.NONE.noting(NodeMemory.MORE_PROCESS_MEMORY)
+                        : Remedy.clusterctl("config set maxmemory=SIZE")
+                                .noting("delete keys, add shards, or raise the limit");
         add(
                 Check.WRITES_REFUSED,
                 Severity.ERROR,
-                primaries(ClientChecks::isOutOfMemory),
-                "writes get OOM, because maxmemory is reached and nothing can be evicted",
+                primaries(chosen.and(ClientChecks::isOutOfMemory)),
+                "writes get OOM, because " + limit + " is reached and nothing can be evicted",
                 moreMemory);
+        add(
+                Check.MEMORY_NEAR_LIMIT,
+                Severity.WARN,
+                primaries(chosen.and(info -> isTight(info) && !isOutOfMemory(info))),
+                "more than 90% of " + limit + " is used, and writes are refused at the limit",
+                moreMemory);
+    }
+
+    private void writes() {
         add(
                 Check.WRITES_REFUSED,
                 Severity.ERROR,
@@ -82,12 +99,6 @@ final class ClientChecks {
                 "writes wait, because CLIENT PAUSE holds them for more than 10 further seconds",
                 Remedy.clusterctl("call CLIENT UNPAUSE")
                         .noting("unless the pause is still needed"));
-        add(
-                Check.MEMORY_NEAR_LIMIT,
-                Severity.WARN,
-                primaries(info -> isTight(info) && !isOutOfMemory(info)),
-                "more than 90% of maxmemory is used, and writes are refused at the limit",
-                moreMemory);
     }
 
     private void maxMemory() {
@@ -101,16 +112,19 @@ final class ClientChecks {
                         .mapToLong(node -> NodeMemory.fittingBytes(snapshot.infoOf(node)) >> 20)
                         .min()
                         .orElse(0);
+        boolean wouldStopWrites =
+                !primaries(info -> NodeMemory.of(info).usedBytes() >> 20 >= mib && !canEvict(info))
+                        .isEmpty();
         add(
                 Check.MAXMEMORY_TOO_HIGH,
                 Severity.WARN,
                 nodes,
                 "maxmemory does not fit the memory limit, which leaves " + mib + " MiB for data",
-                mib == 0
+                mib == 0 || wouldStopWrites
                         ? Remedy.NONE.noting("raise the memory limit, or lower the Java heap")
                         : Remedy.clusterctl("config set", "maxmemory=" + mib + "mb")
                                 .noting(
-                                        "if the data is smaller; otherwise raise the memory limit"));
+                                        "or raise the memory limit; a cache evicts what is above this size"));
     }
 
     /// The connections of replicas count towards the limit, but are not among `connected_clients`.

@@ -117,15 +117,20 @@ final class CapacityItems {
         // A node holds at most 31 GiB.
         long machineMib = Math.min(shareBytes / MIB * MEMORY_PERCENT_ADVISED / 100, 31 << 10);
         long mib =
-                members.stream()
-                        .mapToLong(node -> NodeMemory.fittingBytes(node.info()) / MIB)
-                        .reduce(machineMib, Math::min);
+                members.stream().mapToLong(CapacityItems::fittingMib).reduce(machineMib, Math::min);
         boolean fits =
                 members.stream()
                         .allMatch(node ->
                                 Info.number(node.info(), "used_memory", 0) / MIB
                                         < mib * MEMORY_PERCENT_MAX / 100);
         return fits ? mib + "mb" : "SIZE";
+    }
+
+    /// A node of 1.2.0 reports its memory limit, but not what fits into it.
+    private static long fittingMib(Member node) {
+        long limitMib = Info.number(node.info(), "process_memory_limit", 0) / MIB;
+        long mib = NodeMemory.fittingBytes(node.info()) / MIB;
+        return limitMib == 0 ? mib : Math.min(mib, limitMib * MEMORY_PERCENT_ADVISED / 100);
     }
 
     private static long limitBytes(Member node) {

@@ -130,6 +130,9 @@ final class PlanCheck {
 
     /// A migration never evicts, so a full cache can shrink only after its limit was lowered for a moment.
     private Advice howToMakeRoom(NodeMemory memory) {
+        if (memory.limitedByProcess()) {
+            return Advice.of(NodeMemory.MORE_PROCESS_MEMORY);
+        }
         long before = plan.shards().stream().filter(shard -> shard.slotsBefore() > 0).count();
         long after = plan.shards().stream().filter(shard -> shard.slotsAfter() > 0).count();
         if (after >= before) {

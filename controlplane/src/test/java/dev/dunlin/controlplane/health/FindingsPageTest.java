@@ -345,7 +345,7 @@ class FindingsPageTest {
                     "A node has reached `maxclients`.",
                     "Close idle connections, or raise the limit.");
             case MEMORY_NEAR_LIMIT -> row("WARN",
-                    "A primary uses more than 90% of `maxmemory`, and can evict nothing.",
+                    "A primary uses more than 90% of `maxmemory`, or of what its memory limit leaves for data, and can evict nothing.",
                     "Delete keys, add shards, or raise the limit; see [Memory is full](../runbooks/memory-full.md).");
             case MAXMEMORY_TOO_HIGH -> row("WARN",
                     "A node's `maxmemory` does not fit its memory limit, so it may evict keys or refuse writes earlier.",

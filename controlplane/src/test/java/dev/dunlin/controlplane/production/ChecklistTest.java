@@ -378,6 +378,8 @@ class ChecklistTest {
         info.putAll(
                 pairs("maxmemory=0 process_memory_limit=536870912 maxmemory_fitting=230686720"));
         assertThat(remedies()).containsExactly("clusterctl config set maxmemory=220mb");
+        info.remove("maxmemory_fitting");
+        assertThat(remedies()).containsExactly("clusterctl config set maxmemory=307mb");
     }
 
     @Test

@@ -55,6 +55,9 @@ class ClientHealthTest {
     @CsvSource({
         "used_memory=1001 maxmemory=1000, ERROR WRITES_REFUSED, OOM",
         "used_memory=1001 maxmemory=1000 maxmemory_policy=volatile-lru, ERROR WRITES_REFUSED, OOM",
+        "used_memory=1001 maxmemory=0 maxmemory_effective=1000, ERROR WRITES_REFUSED, memory limit of the process",
+        "used_memory=950 maxmemory=2000 maxmemory_effective=1000, WARN MEMORY_NEAR_LIMIT, memory limit of the process",
+        "used_memory=1001 maxmemory=1000 maxmemory_effective=1000, ERROR WRITES_REFUSED, because maxmemory",
         "write_refusal=NOREPLICAS, ERROR WRITES_REFUSED, NOREPLICAS",
         "write_refusal=MISCONF, ERROR WRITES_REFUSED, MISCONF",
         "aof_last_write_status=err, ERROR WRITES_REFUSED, MISCONF",
@@ -90,6 +93,23 @@ class ClientHealthTest {
                     assertThat(finding.severity() + " " + finding.check()).isEqualTo(expected);
                     assertThat(finding.evidence()).contains(cause);
                 });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "used_memory=60000000, true",
+        "used_memory=70000000, false",
+        "used_memory=70000000 maxmemory_policy=allkeys-lru, true"
+    })
+    void givenAMaxmemoryThatDoesNotFit_whenChecked_thenALowerOneIsAdvisedOnlyIfWritesGoOn(
+            String fields, boolean advised) throws Exception {
+        info(
+                7001,
+                fields
+                        + " maxmemory=209715200 process_memory_limit=268435456 maxmemory_fitting=67108864");
+
+        assertThat(problems().getFirst().remedy().toString().contains("maxmemory=64mb"))
+                .isEqualTo(advised);
     }
 
     @ParameterizedTest

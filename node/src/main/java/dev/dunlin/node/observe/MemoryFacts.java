@@ -9,6 +9,7 @@ package dev.dunlin.node.observe;
 /// @param startup `used` when the node had started
 /// @param allocated live blocks of the data set, including the bytes by which their sizes are rounded up
 /// @param allocatorResident what the data set's allocator has taken from the system
+/// @param effectiveMax `max`, or less if the memory limit of the process will be reached first; 0 if there is neither
 /// @param notCounted the part of `used` that does not count towards `max`: the log of lagging replicas, data that only a snapshot needs, and borrowed buffers
 /// @param pendingEntries entries that were dropped and are still being freed in the background
 /// @param freedEntries large values and tables that were freed in the background
@@ -25,6 +26,7 @@ public record MemoryFacts(
         long limit,
         long fitting,
         long max,
+        long effectiveMax,
         String policy,
         long log,
         long replicaClients,

@@ -96,7 +96,7 @@ public final class MemoryLimit {
 
     private long limitBytes;
 
-    /// What the data may take by the memory that was really free at the last tick, if `maxmemory` does not fit.
+    /// See [KeyspaceStats#dataCeilingBytes], which repeats it for INFO.
     private long ceilingBytes = Long.MAX_VALUE;
 
     private long nextCeilingWarningMs = Long.MIN_VALUE;
@@ -204,6 +204,7 @@ public final class MemoryLimit {
         } else {
             ceilingBytes = memory.dataCeilingBytes(ceiling, dataBytes(), settings.nodesInProcess());
         }
+        stats.dataCeilingBytes = ceilingBytes;
     }
 
     private void warnOfCeiling() {

@@ -8,18 +8,23 @@ import java.util.Map;
 ///
 /// @param usedBytes what counts towards `maxmemory`
 /// @param dataBytes the part of that which FLUSHALL would free
-/// @param limitBytes `maxmemory`, or what a Dunlin node can hold at most; [#UNLIMITED] if there is
-///     no limit
+/// @param limitBytes where the node begins to evict keys or to refuse writes; [#UNLIMITED] if it never does
+/// @param limitedByProcess whether the memory limit of the process sets that point, so that a higher `maxmemory` would not help
 /// @param backlogGrowthBytes how much the replication backlog can still grow
 /// @param evicts whether the node evicts keys at its limit
 public record NodeMemory(
         long usedBytes,
         long dataBytes,
         long limitBytes,
+        boolean limitedByProcess,
         long backlogGrowthBytes,
         boolean evicts,
         long evictedKeys) {
     public static final long UNLIMITED = Long.MAX_VALUE;
+
+    /// What helps a node that is [#limitedByProcess].
+    public static final String MORE_PROCESS_MEMORY =
+            "raise the memory limit of the nodes (DUNLIN_MEMORY, or that of the container), add shards, or delete keys";
 
     private static final long DUNLIN_BYTES_MAX = 31L << 30;
 
@@ -39,13 +44,15 @@ public record NodeMemory(
                         Info.number(info, "repl_backlog_size", UNLIMITED));
         long other =
                 number(info, "used_memory_startup") + number(info, "mem_clients_normal") + backlog;
-        long maxMemory = number(info, "maxmemory");
+        long configured = number(info, "maxmemory");
+        long maxMemory = Info.number(info, "maxmemory_effective", configured);
         long ceiling =
                 "dunlin-slab".equals(info.get("mem_allocator")) ? DUNLIN_BYTES_MAX : UNLIMITED;
         return new NodeMemory(
                 used,
                 Math.max(0, used - other),
                 maxMemory == 0 ? ceiling : Math.min(maxMemory, ceiling),
+                maxMemory != configured && maxMemory < ceiling,
                 number(info, "connected_slaves") == 0
                         ? 0
                         : Math.max(0, number(info, "repl_backlog_size") - backlog),

@@ -41,6 +41,12 @@ public final class MemorySection {
         long log = services.replication().log().memoryBytes();
         long used = keyspace.usedBytes() + log + replicas + normal;
         observation.notePeak(used);
+        long notCounted =
+                Math.max(0, log - services.replication().log().backlogBytes())
+                        + keyspace.keptBytes()
+                        + (services.stats().clientsBorrow ? normal : 0);
+        long max = settings.get(Directives.MAX_MEMORY);
+        long besideData = used - notCounted - (keyspace.usedBytes() - keyspace.keptBytes());
         return new MemoryFacts(
                 used,
                 observation.peakBytes(),
@@ -52,18 +58,26 @@ public final class MemorySection {
                 ProcessStats.systemBytes(),
                 services.stats().memoryLimitBytes,
                 services.stats().maxMemoryFittingBytes,
-                settings.get(Directives.MAX_MEMORY),
+                max,
+                effectiveMax(max, services.stats().dataCeilingBytes, besideData),
                 settings.get(Directives.MAX_MEMORY_POLICY),
                 log,
                 replicas,
                 normal,
-                Math.max(0, log - services.replication().log().backlogBytes())
-                        + keyspace.keptBytes()
-                        + (services.stats().clientsBorrow ? normal : 0),
+                notCounted,
                 keyspace.garbageEntries(),
                 keyspace.freedEntries(),
                 services.stats().defragPercent,
                 scripts(ctx));
+    }
+
+    /// The ceiling is for the data alone, whereas `maxmemory` also covers the backlog and some buffers.
+    private static long effectiveMax(long max, long dataCeilingBytes, long besideDataBytes) {
+        if (dataCeilingBytes == Long.MAX_VALUE) {
+            return max;
+        }
+        long bytes = Math.max(1, dataCeilingBytes + besideDataBytes);
+        return max == 0 ? bytes : Math.min(max, bytes);
     }
 
     private static MemoryFacts.Scripts scripts(CommandContext ctx) {
@@ -94,6 +108,7 @@ public final class MemorySection {
                 .bytes("total_system_memory", memory.system())
                 .field("process_memory_limit", memory.limit())
                 .field("maxmemory_fitting", memory.fitting())
+                .field("maxmemory_effective", memory.effectiveMax())
                 .field("used_memory_lua", 0)
                 .field("used_memory_vm_eval", 0)
                 .field("used_memory_lua_human", InfoText.human(0))

@@ -33,6 +33,9 @@ public final class KeyspaceStats {
     /// The largest `maxmemory` that fits that limit.
     public long maxMemoryFittingBytes;
 
+    /// What the data may take by the memory that was really free at the last tick, if `maxmemory` does not fit.
+    public long dataCeilingBytes = Long.MAX_VALUE;
+
     /// Whether the memory of clients is borrowed, and so does not count towards `maxmemory`.
     public boolean clientsBorrow;
 

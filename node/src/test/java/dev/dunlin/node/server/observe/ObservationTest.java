@@ -30,7 +30,7 @@ class ObservationTest {
                                     + " eventloop_cycles eventloop_duration_sum eventloop_duration_cmd_sum instantaneous_eventloop_cycles_per_sec"
                                     + " instantaneous_eventloop_duration_usec acl_access_denied_auth acl_access_denied_cmd acl_access_denied_key"
                                     + " acl_access_denied_channel acl_access_denied_db listener0 pubsub_clients watching_clients"
-                                    + " clients_waiting_for_memory clients_memory_room process_memory_limit maxmemory_fitting"
+                                    + " clients_waiting_for_memory clients_memory_room process_memory_limit maxmemory_fitting maxmemory_effective"
                                     + " total_watched_keys expired_subkeys evicted_scripts file_checks file_damages file_awaiting_repair"
                                     + " file_failed_writes"
                                     + " set_aside_in_progress set_aside_last_status"

@@ -3,6 +3,8 @@ package dev.dunlin.node.server.resources;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.cluster.Info;
+import dev.dunlin.base.cluster.NodeMemory;
 import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.ServerProcess;
 import dev.dunlin.testkit.Await;
@@ -76,8 +78,11 @@ class MemoryCeilingTest {
 
             assertThat(reply).startsWith(lastReply);
             assertThat(anonymousBytes(node)).isLessThan(256L * MIB);
-            assertThat(Long.parseLong(node.info("used_memory")))
+            NodeMemory memory = NodeMemory.of(Info.parse(node.ask("INFO")));
+            assertThat(memory.usedBytes())
                     .isGreaterThan(Long.parseLong(node.info("maxmemory_fitting")));
+            assertThat(memory.limitedByProcess()).isTrue();
+            assertThat(NodeMemory.isTight(memory.usedBytes(), memory.limitBytes())).isTrue();
         }
     }
 }

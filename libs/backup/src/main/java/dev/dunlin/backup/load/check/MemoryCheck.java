@@ -126,7 +126,7 @@ public final class MemoryCheck {
                     likely,
                     most,
                     memory.limitBytes(),
-                    Link.MORE_MEMORY);
+                    memory.limitedByProcess() ? NodeMemory.MORE_PROCESS_MEMORY : Link.MORE_MEMORY);
         }
         for (HostPort replica :
                 target.isCluster() ? target.servers().replicas(shard) : List.<HostPort>of()) {
