@@ -35,6 +35,9 @@ public record NodeMemory(
     /// A node with less than this part of its limit free is nearly full.
     private static final int TIGHT_PART = 10;
 
+    /// A node of 256 MiB took an eighth less data in a restore than it had held before.
+    private static final int UNSURE_PART = 4;
+
     public static NodeMemory of(Map<String, String> info) {
         long used = number(info, "used_memory") - number(info, "mem_not_counted_for_evict");
         // What the log has beyond the backlog's size is not in `used`.
@@ -58,6 +61,23 @@ public record NodeMemory(
                         : Math.max(0, number(info, "repl_backlog_size") - backlog),
                 !info.getOrDefault("maxmemory_policy", "noeviction").equals("noeviction"),
                 number(info, "evicted_keys"));
+    }
+
+    /// {@return the same with a limit that a load can rely on} The memory that a process has free now may go to its heap and its buffers.
+    public static NodeMemory forLoad(Map<String, String> info) {
+        NodeMemory now = of(info);
+        if (!now.limitedByProcess) {
+            return now;
+        }
+        long safeBytes = now.limitBytes - now.limitBytes / UNSURE_PART;
+        return new NodeMemory(
+                now.usedBytes,
+                now.dataBytes,
+                Math.min(now.limitBytes, Math.max(safeBytes, fittingBytes(info))),
+                true,
+                now.backlogGrowthBytes,
+                now.evicts,
+                now.evictedKeys);
     }
 
     /// {@return the largest `maxmemory` that fits the limit of the node's process} It is [#UNLIMITED] for a node without

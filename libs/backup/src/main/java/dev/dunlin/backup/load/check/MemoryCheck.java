@@ -10,11 +10,12 @@ import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.NodeMemory;
 import java.io.IOException;
 import java.util.List;
 
-/// Compares the data of a trial run with the memory limits of the target's primaries and replicas.
+/// Compares the data of a trial run with the memory and the disks of the target's primaries and replicas.
 ///
 /// Thread: the caller's.
 public final class MemoryCheck {
@@ -79,7 +80,8 @@ public final class MemoryCheck {
 
     private boolean check(Shard shard, long snapshotBytes, long logBytes) throws IOException {
         ServerInfo info = target.servers().info(shard);
-        NodeMemory memory = NodeMemory.of(info.fields());
+        NodeMemory memory = NodeMemory.forLoad(info.fields());
+        warnOfDisk(shard, info, snapshotBytes + logBytes);
         boolean merge = options.merges();
         long flushed = merge ? 0 : (long) (memory.dataBytes() * replacedShare(shard, info));
 
@@ -136,6 +138,18 @@ public final class MemoryCheck {
             }
         }
         return fullCache;
+    }
+
+    /// It only warns, because the file's size differs much from that in memory. A flush frees no space before the next rewrite.
+    private void warnOfDisk(Shard shard, ServerInfo info, long bytes) {
+        long freeBytes = Info.number(info.fields(), "dir_free_bytes", -1);
+        if (Info.number(info.fields(), "aof_enabled", 0) == 1
+                && freeBytes >= 0
+                && freeBytes < bytes) {
+            progress.note(
+                    "warning: the disk of %s has %d MiB free, and its append-only file may grow by %d MiB; if the disk fills up, the load fails halfway"
+                            .formatted(shard.address(), freeBytes >> 20, bytes >> 20));
+        }
     }
 
     /// {@return the part of a shard's data that is deleted first} Keys are taken to have the same size in all slots.
