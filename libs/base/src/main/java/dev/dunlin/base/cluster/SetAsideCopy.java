@@ -118,7 +118,7 @@ public record SetAsideCopy(
                 .toList();
     }
 
-    /// @throws IllegalArgumentException if it is not a text of [#toString]
+    /// @throws IllegalArgumentException if it is not a text of [#toString] or [#infoText]
     public static SetAsideCopy parse(String text) {
         Fields fields = Fields.parse(text);
         return new SetAsideCopy(
@@ -130,11 +130,28 @@ public record SetAsideCopy(
                 fields.number("bytes"),
                 fields.slots("slots"),
                 fields.optional("position").map(LogPosition::parse).orElse(null),
-                fields.optional("merged").map(Merge::parse).orElse(null));
+                fields.optional("merged")
+                        .or(() -> fields.optional("merge").map(each -> each.replace('/', ',')))
+                        .map(Merge::parse)
+                        .orElse(null));
+    }
+
+    /// {@return the text for INFO} It has no comma, because redis-py 4 expects a `=` after each one in such a line.
+    public String infoText() {
+        return fieldsButMerge()
+                .addAll(
+                        "merge",
+                        Stream.ofNullable(merge).toList(),
+                        each -> each.toString().replace(',', '/'))
+                .toString();
     }
 
     @Override
     public String toString() {
+        return fieldsButMerge().addAll("merged", Stream.ofNullable(merge).toList()).toString();
+    }
+
+    private Fields fieldsButMerge() {
         return new Fields()
                 .add("name", name)
                 .add("reason", reason)
@@ -143,8 +160,6 @@ public record SetAsideCopy(
                 .add("keys", keys)
                 .add("bytes", bytes)
                 .add("slots", slots)
-                .addAll("position", Stream.ofNullable(position).toList())
-                .addAll("merged", Stream.ofNullable(merge).toList())
-                .toString();
+                .addAll("position", Stream.ofNullable(position).toList());
     }
 }

@@ -55,7 +55,7 @@ public final class PersistenceInfo {
             text.field(SetAsideCopy.LAST_ERROR, problem.replaceAll("\\p{Cntrl}", " "));
         }
         for (int i = 0; i < facts.copies().size(); i++) {
-            text.field(SetAsideCopy.FIELD_PREFIX + i, facts.copies().get(i).toString());
+            text.field(SetAsideCopy.FIELD_PREFIX + i, facts.copies().get(i).infoText());
         }
     }
 
