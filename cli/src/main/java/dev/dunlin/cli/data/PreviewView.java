@@ -182,7 +182,10 @@ record PreviewView(
     /// In the source's own location, the new backup would be the one that the next attempt restores. So would that of another
     /// cluster in a shared location.
     private Optional<AdvisedCommand> backup() {
-        if (!advisesBackup || !changes.mayLoseValues() || changes.equals(KeyChanges.UNKNOWN)) {
+        if (!advisesBackup
+                || changes.held()
+                || !changes.mayLoseValues()
+                || changes.equals(KeyChanges.UNKNOWN)) {
             return Optional.empty();
         }
         String place =

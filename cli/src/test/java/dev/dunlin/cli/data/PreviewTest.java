@@ -107,6 +107,15 @@ class PreviewTest {
     }
 
     @Test
+    void givenTheHoldOfAKilledRestore_whenItIsRepeated_thenNoBackupIsAdvised() throws Exception {
+        other.each("CLUSTER", "DURABILITY", "HOLD-SLOTS", 1000, "0-16383", "RESTORE");
+        String preview = other.clusterctl(10, "restore", place, "--flush");
+        other.each("CLUSTER", "DURABILITY", "HOLD-SLOTS", 1000, "");
+
+        assertThat(preview).contains("Before:").doesNotContain("clusterctl backup");
+    }
+
+    @Test
     void givenAMerge_whenItWouldOverwrite_thenOnlyATerminalIsAsked() throws Exception {
         for (Object command :
                 List.of(

@@ -11,6 +11,7 @@ import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.base.cluster.KnownCopy;
+import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.base.feed.FeedStatus;
 import java.io.IOException;
 import java.time.Instant;
@@ -46,6 +47,7 @@ public record KeyComparison(
                         : source.minus(KeyCount.NONE),
                 keys,
                 !merges,
+                hasHeldSlots(),
                 sample.flushed(),
                 savedAt(),
                 copiedUntil());
@@ -112,6 +114,15 @@ public record KeyComparison(
                 sample.hasLog()
                         ? 0
                         : dryRuns.stream().mapToLong(DryRunOutput::savedMs).min().orElse(0));
+    }
+
+    private boolean hasHeldSlots() throws IOException {
+        for (Shard shard : shards()) {
+            if (!SlotHold.of(trial.target().servers().info(shard).fields()).slots().isEmpty()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private Optional<Instant> copiedUntil() throws IOException {

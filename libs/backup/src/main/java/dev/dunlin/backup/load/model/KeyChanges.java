@@ -8,6 +8,7 @@ import java.util.Optional;
 ///
 /// @param before the target's keys in the slots that are loaded, like `after`
 /// @param replaces whether all of those are deleted first
+/// @param held whether the target has slots that wait for a load, which rules out a backup of it
 /// @param flushed keys of the source that a flush in its log has deleted
 /// @param savedAt the time in the oldest RDB file; empty if one has none, or if a log follows
 /// @param copiedUntil up to when the target's own archive or backups have its writes; empty if its nodes know of none
@@ -16,6 +17,7 @@ public record KeyChanges(
         KeyCount after,
         Difference keys,
         boolean replaces,
+        boolean held,
         KeyCount flushed,
         Optional<Instant> savedAt,
         Optional<Instant> copiedUntil) {
@@ -25,6 +27,7 @@ public record KeyChanges(
                     KeyCount.UNKNOWN,
                     KeyCount.UNKNOWN,
                     Difference.UNKNOWN,
+                    false,
                     false,
                     KeyCount.NONE,
                     Optional.empty(),
