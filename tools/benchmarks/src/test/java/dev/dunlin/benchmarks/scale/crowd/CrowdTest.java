@@ -20,7 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,16 +33,11 @@ class CrowdTest {
     private static final String REFUSAL = "ERR the reply takes more than the 1000000 bytes";
 
     private final List<String> errors = new CopyOnWriteArrayList<>();
-    private RedisServer server;
+    @AutoClose private RedisServer server;
 
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
         server = Judge.startNewest(directory);
-    }
-
-    @AfterEach
-    void stop() throws Exception {
-        server.close();
     }
 
     @Test

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,16 +22,11 @@ class ModelTest {
     private static final int ITEMS = 2 * Shape.BLOCK_ITEMS;
     private static final Strings STRINGS = new Strings("s", 100);
 
-    private RedisServer server;
+    @AutoClose private RedisServer server;
 
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
         server = Judge.startNewest(directory);
-    }
-
-    @AfterEach
-    void stop() throws Exception {
-        server.close();
     }
 
     @Test
