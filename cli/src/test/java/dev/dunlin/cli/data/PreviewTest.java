@@ -19,6 +19,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What the commands that write keys show and ask first.
 @SuppressWarnings("NullAway.Init")
@@ -200,6 +202,29 @@ class PreviewTest {
                                 "--match",
                                 Character.toString(0xFFFD)))
                 .contains("LC_ALL=C.UTF-8");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"yes, 0, true", "yes, 1000000, false", "yes, -1, false", "no, 0, false"})
+    void givenTheFreeSpaceOfADisk_whenRestoring_thenItWarnsIfTheAppendOnlyFileMayFillIt(
+            String appendOnly, long freeBytes, boolean warns) throws Exception {
+        var info =
+                List.of(
+                        "EVAL",
+                        "return redis.call('INFO') .. 'dir_free_bytes:' .. ARGV[1] .. '\\r\\n'",
+                        "0",
+                        Long.toString(freeBytes));
+        try (var redis = TestServers.ofRedis(temp, 1, "--appendonly", appendOnly);
+                var proxy =
+                        new ServiceProxy(
+                                redis.port(0),
+                                command -> command.equals(List.of("INFO")) ? info : command)) {
+            var result =
+                    redis.cli().run(Programs.words("restore", place, "--seed", proxy.address()));
+
+            assertThat(result.status()).as(result.err()).isZero();
+            assertThat(result.err().contains("append-only file may grow")).isEqualTo(warns);
+        }
     }
 
     @Test
