@@ -6,6 +6,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
+import java.util.function.BinaryOperator;
 
 /// The test classes that have not started. A JVM serves one module until that has none left, because a new JVM must load
 /// and compile everything again.
@@ -24,6 +26,9 @@ final class ClassQueue {
         for (TestModule module : modules) {
             module.classes().forEach(name -> waiting.add(new Entry(module, name)));
         }
+        // The classes of a package are alike: they all wait, or they all compute. A mix keeps the
+        // cores busy.
+        Collections.shuffle(waiting, new Random(0));
         waiting.sort(Comparator.comparingInt(entry -> rank(entry.name(), longest)));
     }
 
@@ -33,12 +38,18 @@ final class ClassQueue {
     }
 
     /// {@return the module for a new JVM: of those with the fewest JVMs, the one with the longest waiting class}
-    synchronized Optional<TestModule> join() {
+    /// A module that allows many JVMs gets half of them at once, or its classes would be left to wait with idle cores at the end.
+    ///
+    /// @param allJvms how many run at the same time
+    synchronized Optional<TestModule> join(int allJvms) {
+        Comparator<TestModule> fewest =
+                Comparator.comparingInt(
+                        module -> jvms(module) - (Math.min(module.forks(), allJvms) - 1) / 2);
         Optional<TestModule> chosen =
                 waiting.stream()
                         .map(Entry::module)
                         .filter(module -> jvms(module) < module.forks())
-                        .reduce((best, module) -> jvms(module) < jvms(best) ? module : best);
+                        .reduce(BinaryOperator.minBy(fewest));
         chosen.ifPresent(joined::add);
         return chosen;
     }

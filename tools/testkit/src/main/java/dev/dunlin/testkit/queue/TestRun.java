@@ -43,15 +43,15 @@ public record TestRun(String tier, String tags, List<String> properties, PrintSt
                     IntStream.rangeClosed(1, jvms)
                             .mapToObj(number ->
                                     CompletableFuture.supplyAsync(
-                                            () -> modules(queue, number), threads))
+                                            () -> modules(queue, number, jvms), threads))
                             .toList();
             return running.stream().map(CompletableFuture::join).reduce(Counts.NONE, Counts::plus);
         }
     }
 
-    private Counts modules(ClassQueue queue, int number) {
+    private Counts modules(ClassQueue queue, int number, int jvms) {
         Counts counts = Counts.NONE;
-        for (var module = queue.join(); module.isPresent(); module = queue.join()) {
+        for (var module = queue.join(jvms); module.isPresent(); module = queue.join(jvms)) {
             // After a crash, the other classes get a new JVM.
             for (var first = queue.take(module.get());
                     first.isPresent();

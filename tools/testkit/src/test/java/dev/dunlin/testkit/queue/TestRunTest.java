@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import javax.xml.xpath.XPathFactory;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Disabled;
@@ -108,9 +109,11 @@ class TestRunTest {
     }
 
     private Counts run(TestModule module, String... options) {
+        List<String> order =
+                module.classes().stream().map(name -> name.replaceAll(".*\\.", "")).toList();
         return new TestRun(
                         "quick", "!system", List.of(options), new PrintStream(printed, true, UTF_8))
-                .all(new ClassQueue(List.of(module), List.of()), 1);
+                .all(new ClassQueue(List.of(module), order), 1);
     }
 
     private String xml(String report, String xpath) throws Exception {
@@ -174,13 +177,28 @@ class TestRunTest {
         TestModule parallel = module(2, "b.Short", "b.Long");
         var queue = new ClassQueue(List.of(serial, parallel), List.of("Long"));
 
-        assertThat(queue.join()).contains(parallel);
-        assertThat(queue.join()).contains(serial);
-        assertThat(queue.join()).contains(parallel);
-        assertThat(queue.join()).isEmpty();
+        assertThat(queue.join(5)).contains(parallel);
+        assertThat(queue.join(5)).contains(serial);
+        assertThat(queue.join(5)).contains(parallel);
+        assertThat(queue.join(5)).isEmpty();
         assertThat(queue.take(parallel)).contains("b.Long");
         assertThat(queue.take(parallel)).contains("b.Short");
         assertThat(queue.take(parallel)).isEmpty();
+    }
+
+    @Test
+    void givenAModuleWithManyForks_whenJvmsJoin_thenItGetsHalfOfThemAtOnce() {
+        TestModule serial = module(1, "a.Long");
+        TestModule large = module(5, "b.Short");
+        var ofFive = new ClassQueue(List.of(serial, large), List.of("Long"));
+        var ofTwo = new ClassQueue(List.of(serial, large), List.of("Long"));
+
+        assertThat(List.of(ofFive.join(5), ofFive.join(5), ofFive.join(5), ofFive.join(5)))
+                .map(Optional::orElseThrow)
+                .containsExactly(large, large, serial, large);
+        assertThat(List.of(ofTwo.join(2), ofTwo.join(2)))
+                .map(Optional::orElseThrow)
+                .containsExactly(serial, large);
     }
 
     @Test
