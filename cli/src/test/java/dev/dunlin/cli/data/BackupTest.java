@@ -3,11 +3,13 @@ package dev.dunlin.cli.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.base.Digests;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,12 +19,15 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @SuppressWarnings("NullAway.Init")
@@ -80,6 +85,44 @@ class BackupTest {
             assertThat(node.run("DBSIZE")).isEqualTo(keys);
             node.run("CONFIG SET maxmemory 28mb");
             node.clusterctl(4, "restore", place, "--flush", "--yes");
+        }
+    }
+
+    /// Scores that arrive in order fill a tree better than a restore does, so those sets no longer fit.
+    static Stream<Arguments> collections() {
+        var usual =
+                List.of(
+                        arguments(300, "'SADD', k, 'member' .. i", 0),
+                        arguments(1000, "'ZADD', k, i, 'member' .. i", 4));
+        var further =
+                List.of(
+                        arguments(600, "'HSET', k, 'field' .. i, 'value'", 0),
+                        arguments(100, "'ZADD', k, math.random(), 'member' .. i", 0),
+                        arguments(1000, "'ZADD', k, math.random(), 'member' .. i", 0));
+        return Repetition.variants(usual, further).stream().flatMap(List::stream);
+    }
+
+    @ParameterizedTest
+    @MethodSource("collections")
+    void givenANodeFullOfCollections_whenRestoredAtItsOwnSize_thenItSucceedsOrChangesNothing(
+            int elements, String write, int status, @TempDir Path temp) throws Exception {
+        try (var node = TestServers.ofDunlins(temp, 1, "--maxmemory", "32mb")) {
+            String fill =
+                    "for j=1,10 do local k=KEYS[1]..j for i=1,%d do redis.call(%s) end end"
+                            .formatted(elements, write);
+            assertThatThrownBy(
+                            () -> {
+                                for (int i = 0; i < 10_000; i++) {
+                                    node.call("EVAL", fill, 1, "{" + i + "}");
+                                }
+                            })
+                    .hasMessageContaining("OOM");
+            String keys = node.run("DBSIZE");
+            backUp(node);
+
+            node.clusterctl(status, "restore", place, "--flush", "--yes");
+
+            assertThat(node.run("DBSIZE")).isEqualTo(keys);
         }
     }
 

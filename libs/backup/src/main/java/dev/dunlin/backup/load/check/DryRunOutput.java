@@ -50,15 +50,18 @@ public final class DryRunOutput implements Output {
         return footprints.get(shard);
     }
 
-    /// {@return the memory that the snapshot's keys need in the shard with this index} Together, they are taken to need no more than on their source.
+    /// {@return the memory that the snapshot's keys need in the shard with this index} Together, they are taken to need no more than on their source,
+    /// except for the growth of sorted sets.
     long snapshotBytes(int shard) {
         double all = footprints.stream().mapToLong(Footprint::snapshotBytes).sum();
+        double most =
+                (double) sourceBytes + footprints.stream().mapToLong(Footprint::growthBytes).sum();
         return (long)
                 (footprint(shard).snapshotBytes()
                         * (options.existing() == LoadOptions.Existing.KEEP
                                 ? existing.missingShare()
                                 : 1)
-                        * Math.clamp(sourceBytes / all, ESTIMATE_SHARE_MIN, 1));
+                        * Math.clamp(most / all, ESTIMATE_SHARE_MIN, 1));
     }
 
     /// {@return the slots that would have been written to}

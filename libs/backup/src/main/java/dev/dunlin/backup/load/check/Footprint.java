@@ -14,12 +14,7 @@ import java.util.List;
 public final class Footprint {
     private static final int KEY_BYTES = 20;
     private static final int EXPIRY_BYTES = 16;
-    private static final int PACKED_ELEMENT_BYTES = 2;
-    private static final int TABLE_ELEMENT_BYTES = 14;
-    private static final int SCORE_BYTES = 8;
-
-    /// A hash, set or sorted set with more elements is a table, by default.
-    private static final int PACKED_ELEMENTS_MAX = 128;
+    static final int PACKED_ELEMENT_BYTES = 2;
 
     /// The allocator rounds sizes up by about this part.
     private static final int ROUNDING_PART = 20;
@@ -27,11 +22,21 @@ public final class Footprint {
     private long snapshotBytes;
     private long logBytes;
     private byte[] key = {};
-    private long elements;
+    private CollectionSize collection = new CollectionSize();
+
+    /// Of the hashes, sets and sorted sets before the current key.
+    private long collectionBytes;
+
+    private long growthBytes;
 
     /// {@return the memory of the snapshot's keys}
     public long snapshotBytes() {
-        return snapshotBytes + snapshotBytes / ROUNDING_PART;
+        return rounded(snapshotBytes) + collectionBytes + collection.bytes();
+    }
+
+    /// {@return how much more memory the snapshot's keys may need than on their source}
+    long growthBytes() {
+        return growthBytes + collection.growthBytes();
     }
 
     /// {@return the size of the logged commands} They may overwrite or delete each other, so this
@@ -56,8 +61,13 @@ public final class Footprint {
         }
         if (!Arrays.equals(key, command.get(1))) {
             key = command.get(1);
-            elements = 0;
+            collectionBytes += collection.bytes();
+            growthBytes += collection.growthBytes();
+            collection = new CollectionSize();
             snapshotBytes += KEY_BYTES + key.length;
+        }
+        if (collection.add(name, command)) {
+            return;
         }
         int words = command.size() - 2;
         snapshotBytes +=
@@ -65,22 +75,14 @@ public final class Footprint {
                     case "SET", "SETNX" -> bytes(command, 2, 1);
                     case "SETRANGE", "RESTORE", "RESTORE-ASKING" -> bytes(command, 3, 1);
                     case "RPUSH" -> bytes(command, 2, 1) + (long) words * PACKED_ELEMENT_BYTES;
-                    case "SADD" -> bytes(command, 2, 1) + overhead(words);
-                    case "HMSET" -> bytes(command, 2, 1) + overhead(words / 2);
-                    case "ZADD" ->
-                            bytes(command, 3, 2)
-                                    + overhead(words / 2)
-                                    + (long) (words / 2) * SCORE_BYTES;
                     // Entries share their field names.
                     case "XADD" -> bytes(command, 4, 2) + (long) words * PACKED_ELEMENT_BYTES;
                     default -> EXPIRY_BYTES;
                 };
     }
 
-    private long overhead(int added) {
-        elements += added;
-        return (long) added
-                * (elements > PACKED_ELEMENTS_MAX ? TABLE_ELEMENT_BYTES : PACKED_ELEMENT_BYTES);
+    static long rounded(long bytes) {
+        return bytes + bytes / ROUNDING_PART;
     }
 
     private static long bytes(List<byte[]> command, int first, int step) {
