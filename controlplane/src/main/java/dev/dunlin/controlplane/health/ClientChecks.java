@@ -133,9 +133,11 @@ final class ClientChecks {
                 >= Info.number(info, "maxclients", Long.MAX_VALUE);
     }
 
+    /// The limit of a process moves with its free memory, so within 1% of it some writes are refused already.
     private static boolean isOutOfMemory(Map<String, String> info) {
         NodeMemory memory = NodeMemory.of(info);
-        return memory.usedBytes() > memory.limitBytes() && !canEvict(info);
+        long marginBytes = memory.limitedByProcess() ? memory.limitBytes() / 100 : 0;
+        return memory.usedBytes() > memory.limitBytes() - marginBytes && !canEvict(info);
     }
 
     private static boolean isTight(Map<String, String> info) {

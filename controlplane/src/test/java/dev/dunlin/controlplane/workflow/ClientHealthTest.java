@@ -55,7 +55,7 @@ class ClientHealthTest {
     @CsvSource({
         "used_memory=1001 maxmemory=1000, ERROR WRITES_REFUSED, OOM",
         "used_memory=1001 maxmemory=1000 maxmemory_policy=volatile-lru, ERROR WRITES_REFUSED, OOM",
-        "used_memory=1001 maxmemory=0 maxmemory_effective=1000, ERROR WRITES_REFUSED, memory limit of the process",
+        "used_memory=1000 maxmemory=0 maxmemory_effective=1000, ERROR WRITES_REFUSED, memory limit of the process",
         "used_memory=950 maxmemory=2000 maxmemory_effective=1000, WARN MEMORY_NEAR_LIMIT, memory limit of the process",
         "used_memory=1001 maxmemory=1000 maxmemory_effective=1000, ERROR WRITES_REFUSED, because maxmemory",
         "write_refusal=NOREPLICAS, ERROR WRITES_REFUSED, NOREPLICAS",
