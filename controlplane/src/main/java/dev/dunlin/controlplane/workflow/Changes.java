@@ -277,13 +277,7 @@ public final class Changes {
         // Other plans only warn: they repair a shard, and a small replica is better than none.
         List<String> small = new PlanCheck(client, snapshot, plan).smallReplicas();
         if (!small.isEmpty()) {
-            throw PlanCheck.noRoom(
-                    small.getFirst(),
-                    Advice.of(
-                            "raise maxmemory on "
-                                    + (joining.size() == 1
-                                            ? joining.getFirst().address()
-                                            : "that node")));
+            throw PlanCheck.noRoom(small.getFirst(), PlanCheck.howToEnlarge(joining));
         }
         return checked(
                 voterSetting()

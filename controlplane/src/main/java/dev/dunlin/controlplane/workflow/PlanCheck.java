@@ -14,6 +14,7 @@ import dev.dunlin.controlplane.nodeclient.Holds;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.workflow.migration.TargetShard;
+import dev.dunlin.controlplane.workflow.plan.NodeProbe;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import dev.dunlin.controlplane.workflow.plan.Step;
@@ -102,6 +103,16 @@ final class PlanCheck {
             }
         }
         return found;
+    }
+
+    /// {@return what helps if one of these new nodes is among the [#smallReplicas]}
+    static Advice howToEnlarge(List<NodeProbe> joining) {
+        String node = joining.size() == 1 ? joining.getFirst().address().toString() : "that node";
+        return Advice.of(
+                joining.stream().anyMatch(each -> NodeMemory.of(each.info()).limitedByProcess())
+                        ? "raise the memory limit (DUNLIN_MEMORY, or that of the container) of "
+                                + node
+                        : "raise maxmemory on " + node);
     }
 
     private Optional<String> tooSmall(Step.Member replica, Step.Member primary) {

@@ -95,6 +95,16 @@ class TargetCheckTest {
     }
 
     @Test
+    void givenANewReplicaWithASmallProcessLimit_whenRefused_thenThatLimitIsToBeRaised() {
+        cluster.addNode(7007).moreInfo.put("maxmemory_effective", "10000");
+
+        assertThatThrownBy(() -> harness.changes.addNode(at(7007), true, "127.0.0.1:7001", false))
+                .isInstanceOfSatisfying(
+                        Refused.class,
+                        refused -> assertThat(refused.nextCommand()).contains("DUNLIN_MEMORY"));
+    }
+
+    @Test
     void givenAFullCache_whenAReplicaOfTheSameSizeIsAdded_thenThePlanHasNoWarning() throws Refused {
         source.maxMemory = 1_000_000;
         cluster.addNode(7007).maxMemory = 1_000_000;
