@@ -27,6 +27,10 @@ class LeaseWaitTest {
             throws Exception {
         nodes.addAll(TestNodes.cluster(dir, NODE_TIMEOUT_MS));
         Node primary = nodes.getFirst();
+        // Otherwise the cluster is down a few milliseconds after the lease, and no write may fall
+        // in between.
+        assertThat(TestNodes.ask(primary, "CONFIG", "SET", "cluster-fast-failover", "no"))
+                .isEqualTo("+OK");
         assertThat(write(primary)).isEqualTo("+OK");
         assertThat(info(primary, "cluster_lease_waits")).isEqualTo("0");
         nodes.stream().filter(node -> node != primary && node != nodes.get(3)).forEach(Node::close);
