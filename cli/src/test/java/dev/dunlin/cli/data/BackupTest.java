@@ -93,10 +93,19 @@ class BackupTest {
         var usual =
                 List.of(
                         arguments(300, "'SADD', k, 'member' .. i", 0),
-                        arguments(1000, "'ZADD', k, i, 'member' .. i", 4));
+                        arguments(1000, "'ZADD', k, i, 'member' .. i", 4),
+                        arguments(2, "'XADD', k, '*', 'job', i", 0));
         var further =
                 List.of(
                         arguments(600, "'HSET', k, 'field' .. i, 'value'", 0),
+                        arguments(
+                                600,
+                                "'HSETEX', k, 'EX', 9000, 'FIELDS', 1, 'field' .. i, 'value'",
+                                0),
+                        arguments(
+                                1,
+                                "'JSON.SET', k, '$', '[' .. string.rep('{\"a\":1},', 50) .. '1]'",
+                                0),
                         arguments(100, "'ZADD', k, math.random(), 'member' .. i", 0),
                         arguments(1000, "'ZADD', k, math.random(), 'member' .. i", 0));
         return Repetition.variants(usual, further).stream().flatMap(List::stream);
@@ -104,7 +113,7 @@ class BackupTest {
 
     @ParameterizedTest
     @MethodSource("collections")
-    void givenANodeFullOfCollections_whenRestoredAtItsOwnSize_thenItSucceedsOrChangesNothing(
+    void givenANodeFullOfCollections_whenRestored_thenItSucceedsOrChangesNothing(
             int elements, String write, int status, @TempDir Path temp) throws Exception {
         try (var node = TestServers.ofDunlins(temp, 1, "--maxmemory", "32mb")) {
             String fill =
@@ -121,6 +130,8 @@ class BackupTest {
             backUp(node);
 
             node.clusterctl(status, "restore", place, "--flush", "--yes");
+            node.run("CONFIG SET maxmemory 28mb");
+            node.clusterctl(4, "restore", place, "--flush", "--yes");
 
             assertThat(node.run("DBSIZE")).isEqualTo(keys);
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.snapshot;
 
+import dev.dunlin.base.build.Build;
 import dev.dunlin.base.feed.FeedMarks;
 import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.formats.rdb.RdbEncoder;
@@ -60,6 +61,7 @@ final class SnapshotFile implements AutoCloseable {
             writer.header();
         }
         writer.aux("redis-ver", Version.REDIS);
+        writer.aux("dunlin-ver", Build.VERSION);
         writer.aux("redis-bits", 64);
         writer.aux("ctime", unixMs / 1000);
         writer.aux("used-mem", keyspace.usedBytes());

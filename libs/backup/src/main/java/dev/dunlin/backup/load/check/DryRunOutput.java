@@ -35,6 +35,10 @@ public final class DryRunOutput implements Output {
     private long savedMs;
     private long sourceBytes = Long.MAX_VALUE;
 
+    // What a Dunlin source needed for so many keys.
+    private long measuredBytes;
+    private long measuredKeys;
+
     /// @param sample is shared by all inputs
     public DryRunOutput(Pass trial, KeySample sample) {
         this.target = trial.target();
@@ -51,17 +55,18 @@ public final class DryRunOutput implements Output {
     }
 
     /// {@return the memory that the snapshot's keys need in the shard with this index} Together, they are taken to need no more than on their source,
-    /// except for the growth of sorted sets.
+    /// except for the growth of sorted sets. If that was a Dunlin node, they need no less either, whatever their types.
     long snapshotBytes(int shard) {
         double all = footprints.stream().mapToLong(Footprint::snapshotBytes).sum();
         double most =
                 (double) sourceBytes + footprints.stream().mapToLong(Footprint::growthBytes).sum();
+        double least = (double) measuredBytes * keys.total().count() / Math.max(1, measuredKeys);
         return (long)
                 (footprint(shard).snapshotBytes()
                         * (options.existing() == LoadOptions.Existing.KEEP
                                 ? existing.missingShare()
                                 : 1)
-                        * Math.clamp(most / all, ESTIMATE_SHARE_MIN, 1));
+                        * Math.max(least / all, Math.clamp(most / all, ESTIMATE_SHARE_MIN, 1)));
     }
 
     /// {@return the slots that would have been written to}
@@ -128,9 +133,14 @@ public final class DryRunOutput implements Output {
     }
 
     @Override
-    public void sourceMemory(long bytes) {
+    public void sourceMemory(long bytes, long sourceKeys, boolean onlyData) {
         // An input may have several snapshots.
         sourceBytes = bytes + (sourceBytes == Long.MAX_VALUE ? 0 : sourceBytes);
+        // Keys that are chosen by their name or database can be much smaller than the others.
+        if (onlyData && options.keys() == null && options.database() == null) {
+            measuredBytes += bytes;
+            measuredKeys += sourceKeys;
+        }
     }
 
     @Override

@@ -126,9 +126,15 @@ public final class Replay {
             pass.tally().onRepair().accept(repair);
         });
         reader.keepPayloads(ValueRebuild.PAYLOAD_BYTES_MAX);
+        long usedBytes = 0;
+        long entries = 0;
+        boolean ofDunlin = false;
         while (true) {
             switch (reader.next()) {
-                case RdbRecord.Entry entry -> entry(entry, reader);
+                case RdbRecord.Entry entry -> {
+                    entries++;
+                    entry(entry, reader);
+                }
                 case RdbRecord.Function _ when !pass.options().takesFunctions() -> {}
                 case RdbRecord.Function(byte[] source) ->
                         out.sendToAll(
@@ -144,7 +150,9 @@ public final class Replay {
                         offset = Long.parseLong(value);
                 case RdbRecord.Aux(String name, String value)
                         when name.equals("used-mem") && value.matches("[1-9]\\d{0,17}") ->
-                        out.sourceMemory(Long.parseLong(value));
+                        usedBytes = Long.parseLong(value);
+                case RdbRecord.Aux(String name, String _) when name.startsWith("dunlin-") ->
+                        ofDunlin = true;
                 case RdbRecord.Aux(String name, String value)
                         when name.equals("ctime")
                                 && !input.isStaged()
@@ -156,6 +164,10 @@ public final class Replay {
                 case RdbRecord.Aux(String name, String script) when name.equals("lua") ->
                         out.sendToAll(0, ValueCommands.words("SCRIPT", "LOAD", script));
                 case RdbRecord.End _ -> {
+                    if (usedBytes > 0) {
+                        // A temporary node may not yet have freed what the log has deleted.
+                        out.sourceMemory(usedBytes, entries, ofDunlin && !input.isStaged());
+                    }
                     return reader.offset();
                 }
                 case RdbRecord.ModuleAux aux -> pass.tally().omissions().add(aux.description(), "");
