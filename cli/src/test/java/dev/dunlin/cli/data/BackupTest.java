@@ -137,6 +137,54 @@ class BackupTest {
         }
     }
 
+    /// With `--match`, only the content of the file counts, as in an import from Redis.
+    @Test
+    void givenSketchesOrArraysThatDoNotFit_whenRestoredByName_thenNothingIsWritten(
+            @TempDir Path temp) throws Exception {
+        try (var node = TestServers.ofDunlins(temp, 1, "--maxmemory", "128mb")) {
+            String fill =
+                    "for i=1,30 do redis.call('BF.RESERVE',KEYS[1]..'bf'..i,0.01,1000000) end "
+                            + "for i=0,199999 do redis.call('ARSET',KEYS[1]..'ar'..i%100,math.floor(i/100),string.rep('x',150)) end";
+            node.call("EVAL", fill, 1, "{k}");
+            backUp(node);
+            node.run("FLUSHALL SYNC", "CONFIG SET maxmemory 24mb");
+
+            node.clusterctl(4, "restore", place, "--match", "*bf*");
+            node.clusterctl(4, "restore", place, "--match", "*ar*");
+            assertThat(node.run("DBSIZE")).isEqualTo("0");
+
+            node.run("CONFIG SET maxmemory 48mb");
+            node.clusterctl(0, "restore", place, "--match", "*bf*");
+            assertThat(node.run("DBSIZE")).isEqualTo("30");
+        }
+    }
+
+    /// The slot of `{a}` is 15495, and that of `{b}` is 3300.
+    @Test
+    void givenSlotsWithKeysOfDifferentSizes_whenSomeAreRestored_thenTheSizeOfThoseThatStayDecides(
+            @TempDir Path temp) throws Exception {
+        try (var node = TestServers.ofOneShard(temp, "--maxmemory", "32mb")) {
+            String fill =
+                    "for i=1,ARGV[1] do redis.call('SET',KEYS[1]..i,string.rep('x',ARGV[2])) end";
+            node.call("EVAL", fill, 1, "{b}saved", 130, 70_000);
+            backUp(node);
+
+            node.run("FLUSHALL SYNC");
+            node.call("EVAL", fill, 1, "{a}", 270, 100_000);
+            node.call("EVAL", fill, 1, "{b}", 20_000, 1);
+            node.clusterctl(4, "restore", place, "--slots", "3300", "--yes");
+            node.clusterctl(4, "restore", place, "--merge");
+            node.clusterctl(4, "restore", place, "--only-missing");
+            assertThat(node.run("DBSIZE")).isEqualTo("20270");
+
+            node.run("FLUSHALL SYNC");
+            node.call("EVAL", fill, 1, "{b}", 270, 100_000);
+            node.call("EVAL", fill, 1, "{a}", 20_000, 1);
+            node.clusterctl(0, "restore", place, "--slots", "3300", "--yes");
+            assertThat(node.run("DBSIZE")).isEqualTo("20130");
+        }
+    }
+
     @Test
     void givenFullNodes_whenRestoredWithTheSameSettings_thenOnlyACacheMayLackAFewKeys(
             @TempDir Path temp) throws Exception {

@@ -69,6 +69,13 @@ public final class DryRunOutput implements Output {
                         * Math.max(least / all, Math.clamp(most / all, ESTIMATE_SHARE_MIN, 1)));
     }
 
+    /// {@return whether a key of the snapshot may take the place of one that the target has}
+    boolean mayOverwrite() {
+        KeyCount found = existing.found();
+        return options.existing() != LoadOptions.Existing.KEEP
+                && (found.count() > 0 || found.equals(KeyCount.UNKNOWN));
+    }
+
     /// {@return the slots that would have been written to}
     public SlotSet slots() {
         return slots.build();
@@ -120,6 +127,11 @@ public final class DryRunOutput implements Output {
         if (options.merges()) {
             existing.add(database, slot, key);
         }
+    }
+
+    @Override
+    public void sketch(int slot, long bytes) {
+        footprint(target.owner(slot)).expectSketch(bytes);
     }
 
     @Override

@@ -29,6 +29,9 @@ public final class Footprint {
 
     private long growthBytes;
 
+    /// Of the value of the next RESTORE; 0 if that is no sketch.
+    private long sketchBytes;
+
     /// {@return the memory of the snapshot's keys}
     public long snapshotBytes() {
         return rounded(snapshotBytes) + collectionBytes + collection.bytes();
@@ -47,6 +50,11 @@ public final class Footprint {
 
     void addLogged(List<byte[]> command) {
         logBytes += KEY_BYTES + bytes(command, 1, 1);
+    }
+
+    /// Counts the next RESTORE with this size instead of that of its payload.
+    public void expectSketch(long bytes) {
+        sketchBytes = bytes;
     }
 
     /// Counts a command that rebuilds a part of a key. Those of one key follow each other.
@@ -73,7 +81,13 @@ public final class Footprint {
         snapshotBytes +=
                 switch (name) {
                     case "SET", "SETNX" -> bytes(command, 2, 1);
-                    case "SETRANGE", "RESTORE", "RESTORE-ASKING" -> bytes(command, 3, 1);
+                    case "SETRANGE" -> bytes(command, 3, 1);
+                    case "RESTORE", "RESTORE-ASKING" -> {
+                        long bytes = sketchBytes > 0 ? sketchBytes : bytes(command, 3, 1);
+                        sketchBytes = 0;
+                        yield bytes;
+                    }
+                    case "ARMSET" -> bytes(command, 3, 2) + (long) words * PACKED_ELEMENT_BYTES;
                     case "RPUSH" -> bytes(command, 2, 1) + (long) words * PACKED_ELEMENT_BYTES;
                     // Entries share their field names.
                     case "XADD" -> bytes(command, 4, 2) + (long) words * PACKED_ELEMENT_BYTES;

@@ -12,6 +12,7 @@ import dev.dunlin.backup.server.Shard;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.NodeMemory;
+import dev.dunlin.base.cluster.SlotSet;
 import java.io.IOException;
 import java.util.List;
 
@@ -61,13 +62,16 @@ public final class MemoryCheck {
         boolean fullCache = false;
         for (int i = 0; i < target.shards().size(); i++) {
             long snapshotBytes = 0;
+            long overwritingBytes = 0;
             long logBytes = 0;
             for (DryRunOutput dryRun : dryRuns) {
                 snapshotBytes += dryRun.snapshotBytes(i);
+                overwritingBytes += dryRun.mayOverwrite() ? dryRun.snapshotBytes(i) : 0;
                 logBytes += dryRun.footprint(i).logBytes();
             }
             if (snapshotBytes + logBytes > 0) {
-                fullCache |= check(target.shards().get(i), snapshotBytes, logBytes);
+                fullCache |=
+                        check(target.shards().get(i), snapshotBytes, overwritingBytes, logBytes);
             }
         }
         return fullCache;
@@ -78,15 +82,21 @@ public final class MemoryCheck {
         return overfills;
     }
 
-    private boolean check(Shard shard, long snapshotBytes, long logBytes) throws IOException {
+    private boolean check(Shard shard, long snapshotBytes, long overwritingBytes, long logBytes)
+            throws IOException {
         ServerInfo info = target.servers().info(shard);
         NodeMemory memory = NodeMemory.forLoad(info.fields());
         warnOfDisk(shard, info, snapshotBytes + logBytes);
         boolean merge = options.merges();
-        long flushed = merge ? 0 : (long) (memory.dataBytes() * replacedShare(shard, info));
+        boolean inDoubt =
+                NodeMemory.isTight(
+                        memory.usedBytesWith(snapshotBytes + logBytes), memory.limitBytes());
+        long flushed =
+                merge ? 0 : (long) (memory.dataBytes() * replacedShare(shard, info, inDoubt));
 
         // A merge may replace keys. Count on that only where being wrong evicts nothing.
-        long replaced = merge && !memory.evicts() ? Math.min(memory.dataBytes(), snapshotBytes) : 0;
+        long replaced =
+                merge && !memory.evicts() ? Math.min(memory.dataBytes(), overwritingBytes) : 0;
         long likely =
                 snapshotBytes == 0 ? 0 : memory.usedBytesWith(snapshotBytes) - flushed - replaced;
         long most = memory.usedBytesWith(snapshotBytes + logBytes) - flushed;
@@ -152,11 +162,22 @@ public final class MemoryCheck {
         }
     }
 
-    /// {@return the part of a shard's data that is deleted first} Keys are taken to have the same size in all slots.
-    private double replacedShare(Shard shard, ServerInfo info) throws IOException {
-        return target.isWhole()
-                ? 1
-                : Math.min(1, (double) target.keys(shard) / Math.max(1, info.keys()));
+    /// {@return the part of a shard's data that is deleted first}
+    ///
+    /// @param measure whether it matters enough to ask for the sizes of keys. Otherwise they are taken to be the same in all slots
+    private double replacedShare(Shard shard, ServerInfo info, boolean measure) throws IOException {
+        if (target.isWhole()) {
+            return 1;
+        }
+        double ofKeys = Math.min(1, (double) target.keys(shard) / Math.max(1, info.keys()));
+        if (!measure || ofKeys == 0 || ofKeys == 1) {
+            return ofKeys;
+        }
+        try (Link link = target.servers().connect(shard.address())) {
+            SlotSet replaced = target.taken(shard.slots()).minus(target.kept());
+            return SlotMemory.share(link, info.databases().keySet(), shard.slots(), replaced)
+                    .orElse(ofKeys);
+        }
     }
 
     private long limitOf(HostPort replica) {

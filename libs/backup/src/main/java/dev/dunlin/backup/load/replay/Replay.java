@@ -211,6 +211,9 @@ public final class Replay {
         if (out.isDryRun() && entry.value() instanceof RdbValue.Json document) {
             requireLoadable(key, document);
         }
+        if (entry.value() instanceof RdbValue.Sketch(Blob sketch)) {
+            out.sketch(slot, sketch.bytes());
+        }
         watcher.writing(entry);
         keys.select(database, slot);
         KeyWriter.Value value =

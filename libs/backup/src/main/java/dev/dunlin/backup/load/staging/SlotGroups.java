@@ -44,6 +44,11 @@ final class SlotGroups implements Output {
     }
 
     @Override
+    public synchronized void sketch(int slot, long bytes) {
+        footprints.computeIfAbsent(slot, _ -> new Footprint()).expectSketch(bytes);
+    }
+
+    @Override
     public synchronized void rebuild(int database, int slot, List<byte[]> command) {
         footprints.computeIfAbsent(slot, _ -> new Footprint()).addRebuilding(command);
         if (!CommandText.name(command).equals("XGROUP")) {

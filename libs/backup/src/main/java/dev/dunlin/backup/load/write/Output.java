@@ -55,6 +55,9 @@ public interface Output {
     /// Reports a key of a snapshot that is about to be written, and has not expired.
     default void key(int database, int slot, byte[] key) throws IOException {}
 
+    /// Reports the memory of the sketch that is rebuilt next. Its command can be far smaller, because a payload is compressed.
+    default void sketch(int slot, long bytes) {}
+
     /// {@return whether it only checks, so that a value should be examined as the target would}
     default boolean isDryRun() {
         return false;
