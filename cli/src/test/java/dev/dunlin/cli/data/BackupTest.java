@@ -182,6 +182,13 @@ class BackupTest {
             node.call("EVAL", fill, 1, "{a}", 20_000, 1);
             node.clusterctl(0, "restore", place, "--slots", "3300", "--yes");
             assertThat(node.run("DBSIZE")).isEqualTo("20130");
+
+            // A sample is unlikely to have one of the large keys.
+            node.run("FLUSHALL SYNC");
+            node.call("EVAL", fill, 1, "{a}", 20_000, 1);
+            node.call("EVAL", fill, 1, "{b}", 40_000, 1);
+            node.call("EVAL", fill, 1, "{a}large", 3, 8_000_000);
+            node.clusterctl(4, "restore", place, "--slots", "3300", "--yes");
         }
     }
 

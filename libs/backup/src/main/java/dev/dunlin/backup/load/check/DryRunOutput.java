@@ -38,6 +38,7 @@ public final class DryRunOutput implements Output {
     // What a Dunlin source needed for so many keys.
     private long measuredBytes;
     private long measuredKeys;
+    private boolean ofDunlin;
 
     /// @param sample is shared by all inputs
     public DryRunOutput(Pass trial, KeySample sample) {
@@ -55,11 +56,15 @@ public final class DryRunOutput implements Output {
     }
 
     /// {@return the memory that the snapshot's keys need in the shard with this index} Together, they are taken to need no more than on their source,
-    /// except for the growth of sorted sets. If that was a Dunlin node, they need no less either, whatever their types.
+    /// except for the growth of sorted sets and sketches. If that was a Dunlin node, they need no less either, whatever their types.
     long snapshotBytes(int shard) {
         double all = footprints.stream().mapToLong(Footprint::snapshotBytes).sum();
         double most =
                 (double) sourceBytes + footprints.stream().mapToLong(Footprint::growthBytes).sum();
+        if (!ofDunlin) {
+            // Redis does not count the memory of t-digests.
+            most += footprints.stream().mapToLong(Footprint::sketchBytes).sum();
+        }
         double least = (double) measuredBytes * keys.total().count() / Math.max(1, measuredKeys);
         return (long)
                 (footprint(shard).snapshotBytes()
@@ -148,6 +153,7 @@ public final class DryRunOutput implements Output {
     public void sourceMemory(long bytes, long sourceKeys, boolean onlyData) {
         // An input may have several snapshots.
         sourceBytes = bytes + (sourceBytes == Long.MAX_VALUE ? 0 : sourceBytes);
+        ofDunlin = onlyData;
         // Keys that are chosen by their name or database can be much smaller than the others.
         if (onlyData && options.keys() == null && options.database() == null) {
             measuredBytes += bytes;

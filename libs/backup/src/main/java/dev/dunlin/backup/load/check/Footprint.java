@@ -19,6 +19,11 @@ public final class Footprint {
     /// The allocator rounds sizes up by about this part.
     private static final int ROUNDING_PART = 20;
 
+    /// A larger block takes whole pages.
+    private static final int SLAB_BYTES_MAX = 8192;
+
+    private static final int PAGE_BYTES = 4096;
+
     private long snapshotBytes;
     private long logBytes;
     private byte[] key = {};
@@ -29,12 +34,12 @@ public final class Footprint {
 
     private long growthBytes;
 
-    /// Of the value of the next RESTORE; 0 if that is no sketch.
     private long sketchBytes;
+    private boolean sketchIsNext;
 
     /// {@return the memory of the snapshot's keys}
     public long snapshotBytes() {
-        return rounded(snapshotBytes) + collectionBytes + collection.bytes();
+        return rounded(snapshotBytes) + sketchBytes + collectionBytes + collection.bytes();
     }
 
     /// {@return how much more memory the snapshot's keys may need than on their source}
@@ -54,7 +59,16 @@ public final class Footprint {
 
     /// Counts the next RESTORE with this size instead of that of its payload.
     public void expectSketch(long bytes) {
-        sketchBytes = bytes;
+        sketchBytes +=
+                bytes > SLAB_BYTES_MAX
+                        ? Math.ceilDiv(bytes, PAGE_BYTES) * PAGE_BYTES
+                        : rounded(bytes);
+        sketchIsNext = true;
+    }
+
+    /// {@return the memory of the snapshot's sketches}
+    long sketchBytes() {
+        return sketchBytes;
     }
 
     /// Counts a command that rebuilds a part of a key. Those of one key follow each other.
@@ -83,8 +97,8 @@ public final class Footprint {
                     case "SET", "SETNX" -> bytes(command, 2, 1);
                     case "SETRANGE" -> bytes(command, 3, 1);
                     case "RESTORE", "RESTORE-ASKING" -> {
-                        long bytes = sketchBytes > 0 ? sketchBytes : bytes(command, 3, 1);
-                        sketchBytes = 0;
+                        long bytes = sketchIsNext ? 0 : bytes(command, 3, 1);
+                        sketchIsNext = false;
                         yield bytes;
                     }
                     case "ARMSET" -> bytes(command, 3, 2) + (long) words * PACKED_ELEMENT_BYTES;

@@ -92,7 +92,11 @@ public final class MemoryCheck {
                 NodeMemory.isTight(
                         memory.usedBytesWith(snapshotBytes + logBytes), memory.limitBytes());
         long flushed =
-                merge ? 0 : (long) (memory.dataBytes() * replacedShare(shard, info, inDoubt));
+                merge
+                        ? 0
+                        : (long)
+                                (memory.dataBytes()
+                                        * replacedShare(shard, info, memory.dataBytes(), inDoubt));
 
         // A merge may replace keys. Count on that only where being wrong evicts nothing.
         long replaced =
@@ -165,7 +169,8 @@ public final class MemoryCheck {
     /// {@return the part of a shard's data that is deleted first}
     ///
     /// @param measure whether it matters enough to ask for the sizes of keys. Otherwise they are taken to be the same in all slots
-    private double replacedShare(Shard shard, ServerInfo info, boolean measure) throws IOException {
+    private double replacedShare(Shard shard, ServerInfo info, long dataBytes, boolean measure)
+            throws IOException {
         if (target.isWhole()) {
             return 1;
         }
@@ -175,7 +180,8 @@ public final class MemoryCheck {
         }
         try (Link link = target.servers().connect(shard.address())) {
             SlotSet replaced = target.taken(shard.slots()).minus(target.kept());
-            return SlotMemory.share(link, info.databases().keySet(), shard.slots(), replaced)
+            return SlotMemory.share(
+                            link, info.databases().keySet(), shard.slots(), replaced, dataBytes)
                     .orElse(ofKeys);
         }
     }

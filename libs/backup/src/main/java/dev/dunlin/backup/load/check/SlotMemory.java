@@ -38,7 +38,10 @@ final class SlotMemory {
     }
 
     /// {@return the share of the memory of the `owned` slots that `part` takes} It is empty if the node refuses to tell.
-    static OptionalDouble share(Link link, Set<Integer> databases, SlotSet owned, SlotSet part)
+    ///
+    /// @param dataBytes the memory of all keys. A sample can miss a few large ones, so what it does not explain counts as outside `part`
+    static OptionalDouble share(
+            Link link, Set<Integer> databases, SlotSet owned, SlotSet part, long dataBytes)
             throws IOException {
         var memory = new SlotMemory(link, part);
         for (int database : databases) {
@@ -47,7 +50,8 @@ final class SlotMemory {
         }
         return memory.refused || memory.allBytes == 0
                 ? OptionalDouble.empty()
-                : OptionalDouble.of(memory.partBytes / memory.allBytes);
+                : OptionalDouble.of(
+                        memory.partBytes / Math.max((double) dataBytes, memory.allBytes));
     }
 
     /// {@return the slots that have keys}
