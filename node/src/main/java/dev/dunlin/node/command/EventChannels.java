@@ -4,10 +4,9 @@ package dev.dunlin.node.command;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.formats.memory.Memory;
-import dev.dunlin.node.pubsub.Kind;
+import dev.dunlin.node.loop.BufferMemory;
 import dev.dunlin.node.pubsub.PubSub;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
 import java.util.List;
 
 /// Formats keyspace notifications and publishes them. Each kind of channel has a letter in
@@ -26,6 +25,12 @@ import java.util.List;
 ///
 /// Thread: owned by the node's loop.
 final class EventChannels {
+    /// Room for the start of a channel's name, the length of the key and the separators.
+    private static final int FRAME_BYTES_MAX = 64;
+
+    /// Room for `,<length>:`.
+    private static final int SUBKEY_FRAME_BYTES_MAX = 12;
+
     private final PubSub pubSub;
     private final String letters;
 
@@ -49,8 +54,8 @@ final class EventChannels {
 
     /// @param subkeys empty if the event is about the whole key
     void publish(String event, int database, long key, int keyBytes, List<byte[]> subkeys) {
-
-        ByteBuf out = PooledByteBufAllocator.DEFAULT.directBuffer();
+        // The write has happened, so a failure would end the node.
+        ByteBuf out = BufferMemory.required(messageBytesMax(event, keyBytes, subkeys));
         try {
             var message = new Draft(out, database, key, keyBytes);
             if (has('K')) {
@@ -65,6 +70,14 @@ final class EventChannels {
         } finally {
             out.release();
         }
+    }
+
+    private static int messageBytesMax(String event, int keyBytes, List<byte[]> subkeys) {
+        long bytes = (long) FRAME_BYTES_MAX + event.length() + keyBytes;
+        for (byte[] subkey : subkeys) {
+            bytes += SUBKEY_FRAME_BYTES_MAX + subkey.length;
+        }
+        return Math.toIntExact(bytes);
     }
 
     private void publishSubkeys(Draft message, String event, List<byte[]> subkeys) {
@@ -151,12 +164,8 @@ final class EventChannels {
 
         void publish() {
             long at = out.memoryAddress();
-            pubSub.publish(
-                    Kind.CHANNEL,
-                    at,
-                    channelBytes,
-                    at + channelBytes,
-                    out.writerIndex() - channelBytes);
+            pubSub.publishEvent(
+                    at, channelBytes, at + channelBytes, out.writerIndex() - channelBytes);
         }
     }
 }

@@ -181,6 +181,24 @@ public final class PubSub {
         return receivers;
     }
 
+    /// Same, for a keyspace notification. Its write cannot be refused any more, so without memory its subscribers are disconnected.
+    public void publishEvent(long channel, int channelBytes, long content, int contentBytes) {
+        try {
+            publish(Kind.CHANNEL, channel, channelBytes, content, contentBytes);
+        } catch (OutOfMemoryError noBuffer) {
+            for (Audience audience : receiving(Kind.CHANNEL, channel, channelBytes)) {
+                audience.members().forEach(this::disconnect);
+            }
+        }
+    }
+
+    private void disconnect(Subscriber subscriber) {
+        if (!subscriber.hasOverflowed()) {
+            subscriber.overflow();
+            afterBatch.execute(() -> send(subscriber));
+        }
+    }
+
     /// Sends bytes that are encoded already, such as a line of MONITOR, after the running batch. Takes over `line`.
     public void send(Collection<Subscriber> receivers, ByteBuf line) {
         makeRoom();

@@ -144,19 +144,32 @@ final class SpoolFile implements AutoCloseable {
     /// Reads `length` bytes at `position`, all of which were written. The callback owns the buffer.
     void read(long position, int length, BiConsumer<ByteBuf, Optional<IOException>> onRead) {
         enqueue(() -> {
-            ByteBuf into = Unpooled.directBuffer(length, length);
-            IOException error = readIn(into, position, length);
-            Failures.post(
-                    loop,
-                    () -> {
-                        if (closed) {
-                            into.release();
-                        } else {
-                            onRead.accept(into, Optional.ofNullable(error));
-                        }
-                    },
-                    into::release);
+            ByteBuf into;
+            try {
+                into = Unpooled.directBuffer(length, length);
+            } catch (OutOfMemoryError full) {
+                var error = new IOException("no memory to read " + path, full);
+                deliver(Unpooled.EMPTY_BUFFER, error, onRead);
+                return;
+            }
+            deliver(into, readIn(into, position, length), onRead);
         });
+    }
+
+    private void deliver(
+            ByteBuf bytes,
+            @Nullable IOException error,
+            BiConsumer<ByteBuf, Optional<IOException>> onRead) {
+        Failures.post(
+                loop,
+                () -> {
+                    if (closed) {
+                        bytes.release();
+                    } else {
+                        onRead.accept(bytes, Optional.ofNullable(error));
+                    }
+                },
+                bytes::release);
     }
 
     /// Closes the file after all tasks before this one, and deletes it unless it was moved.

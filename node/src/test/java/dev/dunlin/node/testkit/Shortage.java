@@ -15,6 +15,7 @@ import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.ProtectionDomain;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// A Java agent that makes allocations of buffers fail at random, in every thread of a node's process, while a certain file exists.
 ///
 /// A few places allocate thousands of times as often as all others. To reach the others too, the chance depends on the place: its n-th
-/// allocation fails once in [#RARE] + n times.
+/// allocation fails once in [#RARE] + n times. With [#failOnlyIn], nothing is left to chance.
 public final class Shortage implements ClassFileTransformer {
     public static final String MESSAGE = "as the test wants";
 
@@ -62,6 +63,12 @@ public final class Shortage implements ClassFileTransformer {
         return "-javaagent:" + jar + "=" + file;
     }
 
+    /// Until `file` is deleted, lets all allocations of Netty fail that this class asks for, and no others.
+    public static void failOnlyIn(String className, Path file) throws IOException {
+        Path next = Files.writeString(Path.of(file + ".next"), className);
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
     public static void premain(String file, Instrumentation jvm) {
         trigger = Path.of(file);
         jvm.addTransformer(new Shortage());
@@ -69,7 +76,8 @@ public final class Shortage implements ClassFileTransformer {
 
     /// Called at the start of every allocation.
     public static void allocating() {
-        if (!Files.exists(requireNonNull(trigger))) {
+        String className = chosenClass();
+        if (className == null) {
             return;
         }
         List<String> place =
@@ -81,11 +89,30 @@ public final class Shortage implements ClassFileTransformer {
                                         .limit(CALLERS)
                                         .map(frame -> frame.getClassName() + frame.getMethodName())
                                         .toList());
-        int count = ALLOCATIONS.merge(place, 1, Integer::sum);
-        if (ThreadLocalRandom.current().nextInt(RARE + count) == 0) {
+        if (className.isEmpty() ? failsByChance(place) : isNettyIn(className, place)) {
             System.out.println("no memory, " + MESSAGE + ": " + place);
             throw new OutOfMemoryError(MESSAGE);
         }
+    }
+
+    /// {@return the content of the file; null while there is none}
+    private static @Nullable String chosenClass() {
+        Path file = requireNonNull(trigger);
+        try {
+            return Files.exists(file) ? Files.readString(file) : null;
+        } catch (IOException deleted) {
+            return null;
+        }
+    }
+
+    private static boolean failsByChance(List<String> place) {
+        int count = ALLOCATIONS.merge(place, 1, Integer::sum);
+        return ThreadLocalRandom.current().nextInt(RARE + count) == 0;
+    }
+
+    private static boolean isNettyIn(String className, List<String> place) {
+        return place.stream().anyMatch(caller -> caller.contains("." + className))
+                && !place.getFirst().contains("NativeRegion");
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.dunlin.formats.codec.Crc64;
 import dev.dunlin.formats.memory.MappedBuffer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import java.util.Locale;
 
 /// Writes an RDB file in slices. Its version is 10, which Redis loads since 7.0, unless it has field TTLs.
@@ -51,7 +52,10 @@ public final class RdbWriter implements AutoCloseable {
     private final int sliceBytes;
     private final Trailer trailer;
     private final RdbEncoder values;
-    private ByteBuf out;
+
+    /// Allocated with the header, so that creating a writer cannot fail for lack of memory.
+    private ByteBuf out = Unpooled.EMPTY_BUFFER;
+
     private long crc = Crc64.START;
     private long takenBytes;
 
@@ -63,7 +67,6 @@ public final class RdbWriter implements AutoCloseable {
         this.sliceBytes = sliceBytes;
         this.trailer = trailer;
         this.values = new RdbEncoder(compress);
-        this.out = allocator.directBuffer(sliceBytes);
     }
 
     /// {@return the encoder for values, which must be given [#out]}
@@ -122,11 +125,16 @@ public final class RdbWriter implements AutoCloseable {
 
     /// Same as [#header()], for a file that may have [RdbType#HASH_TIMED_VALKEY].
     public void headerOfValkey() {
-        out.writeCharSequence(RdbReader.MAGIC_VALKEY, ISO_8859_1);
+        begin(RdbReader.MAGIC_VALKEY);
     }
 
     private void header(int version) {
-        out.writeCharSequence(String.format(Locale.ROOT, "REDIS%04d", version), ISO_8859_1);
+        begin(String.format(Locale.ROOT, "REDIS%04d", version));
+    }
+
+    private void begin(String magic) {
+        out = allocator.directBuffer(sliceBytes);
+        out.writeCharSequence(magic, ISO_8859_1);
     }
 
     /// Writes an auxiliary field; names and values are one byte per char.

@@ -15,6 +15,7 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.config.BufferShares;
+import dev.dunlin.node.loop.BufferMemory;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import io.netty.buffer.ByteBuf;
@@ -140,7 +141,11 @@ final class ScriptCalls {
     /// {@return the memory that was used so far} If there is no new memory, the old one stays in use.
     private ByteBuf replaceMemory(int bytes) {
         ByteBuf old = memory;
-        memory = PooledByteBufAllocator.DEFAULT.directBuffer(bytes);
+        // The usual size is also needed after a write, when a failure would end the node.
+        memory =
+                bytes <= MEMORY_BYTES
+                        ? BufferMemory.required(bytes)
+                        : PooledByteBufAllocator.DEFAULT.directBuffer(bytes);
         return old;
     }
 

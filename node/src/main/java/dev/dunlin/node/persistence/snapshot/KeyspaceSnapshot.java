@@ -128,7 +128,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
         this.walk = new SnapshotWalk(keyspace, this::visitEntry);
     }
 
-    /// Starts a snapshot of the data as it is at this moment.
+    /// Starts a snapshot of the data as it is at this moment. A lack of memory shows in [#failure], here as at any later time.
     ///
     /// @param released called when another snapshot may start
     public static KeyspaceSnapshot begin(
@@ -142,8 +142,12 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
             Keyspace keyspace, SnapshotForm form, long unixMs, Runnable released, Spill spill) {
         var snapshot = new KeyspaceSnapshot(keyspace, form, released, spill);
         spill.onTransfer(snapshot::transferred);
-        snapshot.file.header(form, unixMs, keyspace);
-        snapshot.sizes();
+        try {
+            snapshot.file.header(form, unixMs, keyspace);
+            snapshot.sizes();
+        } catch (OutOfMemoryError e) {
+            snapshot.failForMemory(e);
+        }
         keyspace.beginSnapshot(snapshot);
         return snapshot;
     }
