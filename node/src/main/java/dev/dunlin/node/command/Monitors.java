@@ -11,11 +11,14 @@ import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.pubsub.Subscriber;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The clients that have sent MONITOR. Each gets every command that runs, except administrative ones; passwords are left out.
 ///
@@ -23,6 +26,8 @@ import java.util.Set;
 ///
 /// Thread: owned by the node's loop.
 public final class Monitors {
+    private static final Logger LOG = LoggerFactory.getLogger(Monitors.class);
+
     /// How many bytes may wait for one client.
     private static final long PENDING_BYTES_MAX = 32 << 20;
 
@@ -74,17 +79,32 @@ public final class Monitors {
         List<Subscriber> reading = new ArrayList<>();
         for (Client monitor : List.copyOf(clients)) {
             if (monitor.link().outputBufferBytes() > PENDING_BYTES_MAX) {
-                clients.remove(monitor);
-                monitor.link().close();
+                disconnect(monitor);
             } else {
                 reading.add(monitor.subscriber());
             }
         }
-        pubSub.send(reading, line(client, secrets, args, unixMs));
+        ByteBuf line = Unpooled.EMPTY_BUFFER;
+        try {
+            line = PooledByteBufAllocator.DEFAULT.directBuffer();
+            writeLine(line, client, secrets, args, unixMs);
+        } catch (OutOfMemoryError noBuffer) {
+            // A transaction or script that has written would end the node if it failed here.
+            line.release();
+            LOG.warn("monitors closed reason=out_of_memory");
+            List.copyOf(clients).forEach(this::disconnect);
+            return;
+        }
+        pubSub.send(reading, line);
     }
 
-    private static ByteBuf line(Client client, BitSet secrets, Args args, long unixMs) {
-        ByteBuf line = PooledByteBufAllocator.DEFAULT.directBuffer();
+    private void disconnect(Client monitor) {
+        clients.remove(monitor);
+        monitor.link().close();
+    }
+
+    private static void writeLine(
+            ByteBuf line, Client client, BitSet secrets, Args args, long unixMs) {
         String from = client.isScript() ? "lua" : client.link().peerAddress();
         String micros = Long.toString(1_000_000 + unixMs % 1000 * 1000).substring(1);
         line.writeCharSequence(
@@ -101,7 +121,7 @@ public final class Monitors {
                 quote(line, args.address(i), args.bytes(i));
             }
         }
-        return line.writeByte('\r').writeByte('\n');
+        line.writeByte('\r').writeByte('\n');
     }
 
     private static void quote(ByteBuf line, long address, int bytes) {

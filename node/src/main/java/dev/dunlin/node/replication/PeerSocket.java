@@ -68,7 +68,7 @@ final class PeerSocket {
 
     /// Sends a text, one byte per character.
     void send(String text) {
-        send(Unpooled.copiedBuffer(text, ISO_8859_1));
+        send(Unpooled.wrappedBuffer(text.getBytes(ISO_8859_1)));
     }
 
     /// Sends a command as a RESP array.

@@ -137,6 +137,20 @@ class FailedAllocationTest {
         }
     }
 
+    @Test
+    void givenNoBufferForAMonitor_whenATransactionWrites_thenOnlyTheMonitorIsDisconnected()
+            throws IOException {
+        try (var monitor = new RawConnection(node.port());
+                var c = new RawConnection(node.port())) {
+            c.send("MULTI\r\nSET a 1\r\nSET b 2\r\n").skipReplies(3);
+            assertThat(monitor.call("MONITOR")).isEqualTo("+OK");
+            Shortage.failOnlyIn("Monitors", shortage);
+
+            assertThat(c.call("EXEC")).isEqualTo("[+OK +OK]");
+            assertThat(monitor.untilClosed()).isEmpty();
+        }
+    }
+
     private static RawConnection subscriber(String channel) {
         var subscriber = new RawConnection(node.port());
         assertThat(subscriber.call("SUBSCRIBE", channel)).contains(channel);
