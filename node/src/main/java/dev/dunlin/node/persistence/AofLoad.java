@@ -279,7 +279,6 @@ final class AofLoad {
                 LOG.warn("AOF {} ends in zero bytes, truncating them bytes={}", path, all - bytes);
                 files.truncate(file, bytes);
             }
-            channel.position(offset);
             readCommands(file, channel, offset, bytes, last);
         }
         bytesBefore += files.size(file);
@@ -359,7 +358,7 @@ final class AofLoad {
         track.beginFile(offset);
         times.beginFile(bytes - offset);
         var reader =
-                new AofReader(
+                AofReader.splittingTransactions(
                         channel,
                         offset,
                         bytes,

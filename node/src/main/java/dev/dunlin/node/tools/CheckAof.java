@@ -271,10 +271,9 @@ public final class CheckAof {
     }
 
     private Extent measure(FileChannel channel, long bytes, long from) throws IOException {
-        channel.position(from);
         long[] tooLateAt = {-1};
         var reader =
-                new AofReader(
+                AofReader.splittingTransactions(
                         channel,
                         from,
                         bytes,

@@ -2,10 +2,12 @@
 package dev.dunlin.formats.aof;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.channels.ReadableByteChannel;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// an [AofFormatException].
 ///
 /// No memory is reserved for a length that is greater than the file. Memory holds one block, or one command or transaction if
-/// that is longer, up to [#HELD_BYTES_MAX].
+/// that is longer, up to [#HELD_BYTES_MAX]. With [#splittingTransactions], a transaction may have any length.
 ///
 /// Thread: one that may wait for the disk.
 public final class AofReader {
@@ -29,6 +31,12 @@ public final class AofReader {
 
     /// Longest command or transaction.
     static final int HELD_BYTES_MAX = 1 << 30;
+
+    /// A transaction may be split when it is longer than so many blocks.
+    private static final int WHOLE_BLOCKS_MAX = 8;
+
+    /// At most this part of a long command is read beyond its end.
+    private static final int READ_AHEAD_PART = 8;
 
     /// Longest annotation, its line end included.
     private static final int ANNOTATION_BYTES_MAX = 1024;
@@ -47,12 +55,18 @@ public final class AofReader {
         boolean onAnnotation(long offset, String text) throws IOException;
     }
 
+    /// Opens the file once more, without disturbing the first input. The result is not closed.
+    @FunctionalInterface
+    interface FileAt {
+        ReadableByteChannel from(long offset);
+    }
+
     private final ReadableByteChannel input;
     private final long fileBytes;
     private final Annotations annotations;
     private final int blockBytes;
 
-    /// What was read ahead. After a long transaction, that can be as long as the transaction.
+    /// What was read ahead.
     private ByteBuf buffer = Unpooled.EMPTY_BUFFER;
 
     /// Offset in the file of the first byte of the current or next block.
@@ -64,6 +78,15 @@ public final class AofReader {
     private boolean cutOff;
     private long validBytes;
     private boolean inTransaction;
+
+    /// The file once more, to find the end of a long transaction; null if transactions stay whole.
+    private @Nullable FileAt again;
+
+    /// The transactions before this offset are known to be complete, so a block may end within them.
+    private long completeOffset;
+
+    /// Whether the last block has ended within a transaction.
+    private boolean wasSplit;
 
     /// Damage after the block that was returned last.
     private @Nullable AofFormatException damage;
@@ -91,6 +114,21 @@ public final class AofReader {
         this.fileBytes = fileBytes;
         this.annotations = annotations;
         this.blockBytes = blockBytes;
+    }
+
+    /// {@return a reader whose memory does not grow with a transaction} It reads a long one twice: first to see that it is complete, and
+    /// then to return it in several blocks. Its blocks do not tell where transactions begin and end.
+    public static AofReader splittingTransactions(
+            FileChannel file, long offset, long fileBytes, Annotations annotations) {
+        return splittingTransactions(
+                from -> new FileCursor(file, from), offset, fileBytes, annotations, BLOCK_BYTES);
+    }
+
+    static AofReader splittingTransactions(
+            FileAt file, long offset, long fileBytes, Annotations annotations, int blockBytes) {
+        var reader = new AofReader(file.from(offset), offset, fileBytes, annotations, blockBytes);
+        reader.again = file;
+        return reader;
     }
 
     /// {@return up to where the file is complete: the end of the last command that is not in an open transaction}
@@ -132,12 +170,12 @@ public final class AofReader {
             ended = true;
             drop();
             if (block.commands() == 0) {
-                mine.release();
+                block.release();
                 throw e;
             }
             damage = e;
         } catch (IOException | RuntimeException e) {
-            mine.release();
+            block.release();
             ended = true;
             drop();
             throw e;
@@ -156,34 +194,88 @@ public final class AofReader {
     }
 
     private void fill(CommandBlock block) throws IOException {
-        ByteBuf mine = block.bytes;
         at = 0;
-        inTransaction = false;
+        inTransaction = wasSplit;
         int sealedAt = 0;
-        while (true) {
-            boolean found = !stopped && readItem(block);
-            if (found) {
-                if (!inTransaction) {
-                    sealedAt = at;
-                    validBytes = bufferOffset + at;
-                    block.seal(validBytes);
-                    if (at >= blockBytes) {
-                        break;
-                    }
+        boolean full = false;
+        while (!full) {
+            if (stopped || !readItem(block)) {
+                // Return what is complete before waiting for more input.
+                if (stopped || inputEnded || block.commands() > 0) {
+                    break;
                 }
+                read(block);
                 continue;
             }
-            // Return what is complete before waiting for more input.
-            if (stopped || inputEnded || block.commands() > 0) {
+            if (isTooLongToHold(sealedAt) && !findEnd(bufferOffset + sealedAt)) {
+                inputEnded = true;
                 break;
             }
-            read(mine);
+            if (!inTransaction || bufferOffset + at < completeOffset) {
+                sealedAt = at;
+                seal(block);
+                full = at >= blockBytes;
+            }
         }
-        // The next call parses the rest once more, unless it would see the same bytes again.
-        ended = stopped || (inputEnded && (sealedAt == 0 || sealedAt == mine.writerIndex()));
+        ByteBuf mine = block.bytes;
+        ended = stopped || (inputEnded && (!full || sealedAt == mine.writerIndex()));
         cutOff = ended && !stopped && sealedAt < mine.writerIndex();
-        giveBack(mine.slice(sealedAt, mine.writerIndex() - sealedAt));
+        if (ended) {
+            drop();
+        } else {
+            giveBack(mine.slice(sealedAt, mine.writerIndex() - sealedAt));
+        }
         bufferOffset += sealedAt;
+    }
+
+    private void seal(CommandBlock block) {
+        block.seal(bufferOffset + at);
+        wasSplit = inTransaction;
+        if (!inTransaction) {
+            validBytes = bufferOffset + at;
+        }
+    }
+
+    private boolean isTooLongToHold(int transactionAt) {
+        return again != null
+                && inTransaction
+                && bufferOffset + at >= completeOffset
+                && at - transactionAt > (long) WHOLE_BLOCKS_MAX * blockBytes;
+    }
+
+    /// Reads the transaction that begins at `offset` to its end, and keeps nothing of it.
+    ///
+    /// @return false if the file ends before it does
+    private boolean findEnd(long offset) throws IOException {
+        var ahead =
+                new AofReader(
+                        requireNonNull(again).from(offset),
+                        offset,
+                        fileBytes,
+                        (_, _) -> true,
+                        blockBytes);
+        ahead.completeOffset = Long.MAX_VALUE;
+        try {
+            while (ahead.validBytes == offset && !ahead.isAtEnd()) {
+                CommandBlock block = ahead.next();
+                if (block != null) {
+                    block.release();
+                }
+            }
+        } catch (AofFormatException e) {
+            // Damage after the transaction is reported when this reader gets there.
+            if (ahead.validBytes == offset) {
+                throw e;
+            }
+        } finally {
+            ahead.drop();
+        }
+        completeOffset = ahead.validBytes;
+        return completeOffset > offset;
+    }
+
+    private boolean isAtEnd() {
+        return ended && damage == null;
     }
 
     private void takeReadAhead(ByteBuf mine) {
@@ -203,20 +295,20 @@ public final class AofReader {
         }
     }
 
-    private void read(ByteBuf mine) throws IOException {
-        int missing = Math.max(wanted - mine.writerIndex(), 1);
-        if (mine.writerIndex() > HELD_BYTES_MAX - missing) {
+    private void read(CommandBlock block) throws IOException {
+        int missing = Math.max(wanted - block.bytes.writerIndex(), 1);
+        if (block.bytes.writerIndex() > HELD_BYTES_MAX - missing) {
             throw damaged(0, "command or transaction of more than " + HELD_BYTES_MAX + " bytes");
         }
-        if (mine.writableBytes() < missing) {
-            int doubled = (int) Math.min(2L * mine.capacity(), HELD_BYTES_MAX);
-            mine.capacity(Math.max(doubled, mine.writerIndex() + missing));
-        }
+        block.makeRoom(missing, (int) Math.min(HELD_BYTES_MAX, fileBytes - bufferOffset + 1));
+        ByteBuf mine = block.bytes;
         if (buffer.isReadable()) {
             takeReadAhead(mine);
             return;
         }
-        var target = mine.nioBuffer(mine.writerIndex(), mine.writableBytes());
+        // A long command is parsed anew after each read, so reads grow with it.
+        int bytes = Math.max(missing, Math.max(blockBytes, mine.writerIndex() / READ_AHEAD_PART));
+        var target = mine.nioBuffer(mine.writerIndex(), Math.min(bytes, mine.writableBytes()));
         int count = input.read(target);
         if (count < 0) {
             inputEnded = true;

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.formats.aof;
 
+import dev.dunlin.formats.memory.MappedBuffer;
 import dev.dunlin.formats.replication.RedisJsonMark;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 import java.util.BitSet;
 
-/// Complete commands and complete transactions of a file, as ranges of the bytes that were read.
+/// Complete commands of a file, as ranges of the bytes that were read.
 ///
 /// Walk through it with [#nextCommand] and [#argumentCount], [#address] and [#length]; MULTI and EXEC themselves are left out.
 ///
@@ -15,7 +16,7 @@ public final class CommandBlock {
     private static final int WORDS_INITIAL = 4096;
     private static final int USUAL_BYTES_MAX = 1 << 20;
 
-    final ByteBuf bytes;
+    ByteBuf bytes;
     private final long startOffset;
 
     /// For each command: the number of its arguments, then index and length of each.
@@ -45,6 +46,25 @@ public final class CommandBlock {
     }
 
     // ---- Filling ----
+
+    /// Makes room for so many more bytes. A long block is not limited by direct memory and is not copied again, because a node must
+    /// be able to load all that it has logged.
+    ///
+    /// @param bytesMax how long the block can become
+    void makeRoom(int missing, int bytesMax) {
+        if (bytes.writableBytes() >= missing) {
+            return;
+        }
+        int needed = bytes.writerIndex() + missing;
+        long grown = Math.max(2L * bytes.capacity(), needed);
+        if (grown <= USUAL_BYTES_MAX) {
+            bytes.capacity((int) grown);
+            return;
+        }
+        ByteBuf longer = MappedBuffer.allocate(Math.max(needed, bytesMax)).writeBytes(bytes);
+        bytes.release();
+        bytes = longer;
+    }
 
     void add(int word) {
         if (used == words.length) {

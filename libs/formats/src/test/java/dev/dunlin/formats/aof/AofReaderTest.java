@@ -34,6 +34,24 @@ class AofReaderTest {
                         file.length,
                         (_, _) -> true,
                         blockBytes);
+        Reading whole = read(reader);
+        assertThat(read(splitting(file, blockBytes))).as("split transactions").isEqualTo(whole);
+        return whole;
+    }
+
+    private static AofReader splitting(byte[] file, int blockBytes) {
+        return AofReader.splittingTransactions(
+                from ->
+                        Channels.newChannel(
+                                new ByteArrayInputStream(
+                                        file, (int) from, file.length - (int) from)),
+                0,
+                file.length,
+                (_, _) -> true,
+                blockBytes);
+    }
+
+    private static Reading read(AofReader reader) throws IOException {
         List<String> commands = new ArrayList<>();
         for (CommandBlock block = reader.next(); block != null; block = reader.next()) {
             while (block.nextCommand()) {
@@ -118,6 +136,70 @@ class AofReaderTest {
             byte[] cut = Arrays.copyOf(file, length);
             assertThat(read(cut, block)).as("cut at %s", length).isEqualTo(read(cut, 4096));
         }
+    }
+
+    @Test
+    void givenLongTransaction_whenSplit_thenNoBlockGrowsWithIt() throws IOException {
+        String commands = command("SET", "a", "1").repeat(2500);
+        AofReader reader = splitting(bytes(command("MULTI") + commands + command("EXEC")), 64);
+        int count = 0;
+        for (CommandBlock block = reader.next(); block != null; block = reader.next()) {
+            assertThat(block.bytes.capacity()).isLessThanOrEqualTo(1024);
+            count += block.commands();
+            block.release();
+        }
+        reader.drop();
+        assertThat(count).isEqualTo(2500);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 7, 16, 50})
+    void givenLongTransactions_whenCutOrDamagedAnywhere_thenSplittingChangesNothing(int block) {
+        String small = command("SET", "a", "1");
+        String unit =
+                command("MULTI")
+                        + small.repeat(9)
+                        + "#TS:1\r\n"
+                        + small.repeat(9)
+                        + command("EXEC");
+        byte[] file = bytes(small + "#TS:0\r\n" + unit + unit + small);
+        for (int at = 0; at < file.length; at++) {
+            byte[] damaged = file.clone();
+            damaged[at] = '?';
+            for (byte[] bad : List.of(Arrays.copyOf(file, at), damaged)) {
+                var input = Channels.newChannel(new ByteArrayInputStream(bad));
+                assertThat(outcome(splitting(bad, block)))
+                        .as("%s bytes, changed at %s", bad.length, at)
+                        .isEqualTo(outcome(new AofReader(input, 0, bad.length, (_, _) -> true)));
+            }
+        }
+    }
+
+    /// {@return how many commands came out, and all that the reader says of the end}
+    private static List<Object> outcome(AofReader reader) {
+        int commands = 0;
+        try {
+            for (CommandBlock block = reader.next(); block != null; block = reader.next()) {
+                commands += block.commands();
+                block.release();
+            }
+            return List.of(
+                    commands, reader.validBytes(), reader.isCutOff(), reader.endsInTransaction());
+        } catch (IOException e) {
+            return List.of(commands, reader.validBytes(), e.toString());
+        } finally {
+            reader.drop();
+        }
+    }
+
+    @Test
+    void givenCommandsOfMegabytes_whenRead_thenTheyComeOutWhole() throws IOException {
+        String value = "v".repeat(3 << 20);
+        String set = command("SET", "a", value);
+        String text = set + command("MULTI") + set + set + command("EXEC") + command("DEL", "a");
+
+        assertThat(read(bytes(text), AofReader.BLOCK_BYTES).commands())
+                .containsExactly("SET a " + value, "SET a " + value, "SET a " + value, "DEL a");
     }
 
     @ParameterizedTest
