@@ -446,7 +446,7 @@ public final class AofReader {
     }
 
     /// Adds a complete command to the block. MULTI and EXEC are left out, but keep the commands between them together.
-    private void take(CommandBlock block, int mark) {
+    private void take(CommandBlock block, int mark) throws AofFormatException {
         if (block.word(mark) == 1 || inTransaction) {
             int index = block.word(mark + 1);
             int length = block.word(mark + 2);
@@ -459,6 +459,15 @@ public final class AofReader {
                 inTransaction = false;
                 block.rewind(mark);
                 return;
+            }
+            // No write is one word of four letters. Were this taken for a command, the rest of the
+            // file would
+            // count as an incomplete transaction, and be cut off.
+            if (inTransaction
+                    && block.word(mark) == 1
+                    && length == "exec".length()
+                    && !is(block.bytes, index, length, "ping")) {
+                throw damaged(index, "EXEC of a transaction is damaged");
             }
         }
         block.commandEnds();

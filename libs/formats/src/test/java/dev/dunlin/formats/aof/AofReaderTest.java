@@ -232,6 +232,21 @@ class AofReaderTest {
     }
 
     @Test
+    void givenAnyChangedByteInTheLastExec_whenRead_thenItIsDamageAndNoCutOff() {
+        String set = command("SET", "a", "1");
+        String before = set + command("MULTI") + set;
+        String exec = command("EXEC");
+        for (int at = before.length(); at < before.length() + exec.length(); at++) {
+            for (byte wrong : bytes("Y2\0")) {
+                byte[] file = bytes(before + exec + set);
+                file[at] = wrong;
+                assertThatThrownBy(() -> read(file, 64), "byte %s is %s", at, wrong)
+                        .isInstanceOf(AofFormatException.class);
+            }
+        }
+    }
+
+    @Test
     void givenClaimedLengthBeyondTheEnd_whenRead_thenItIsCutOffAndNothingIsReserved()
             throws IOException {
         String good = command("SET", "a", "1");
