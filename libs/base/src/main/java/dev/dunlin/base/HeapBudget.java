@@ -66,6 +66,12 @@ public final class HeapBudget {
         return MAX_BYTES / 64;
     }
 
+    /// {@return how many arguments a command of the primary may have; more than [#argumentsMax]} Each takes 20 bytes in arrays that
+    /// double, and together they may fill two thirds of the heap.
+    public static long replicatedArgumentsMax() {
+        return Long.highestOneBit(maxBytes() / 30) - 1;
+    }
+
     /// {@return how much the JVM has taken from the system for the heap}
     public static long committedBytes() {
         return Runtime.getRuntime().totalMemory();

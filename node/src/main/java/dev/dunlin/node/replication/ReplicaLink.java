@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.base.HeapBudget;
 import dev.dunlin.base.Invariant;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.feed.FeedMarks;
@@ -681,6 +682,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
         stream =
                 new ReplicaStreamParser(
                         state.log().offset(), ReplicaStreamParser.HELD_BYTES_MAX, this);
+        stream.limitArguments(HeapBudget.replicatedArgumentsMax());
         heardMs = host.steadyMs();
         enter(LinkState.CONNECTED);
         if (throttled) {

@@ -12,8 +12,8 @@ import io.netty.buffer.Unpooled;
 ///   this primary cannot be trusted. Empty lines between commands are skipped, and counted with the next command.
 /// - A transaction is held back until its EXEC has arrived, and is then passed on as a whole, so
 ///   [#appliedOffset()] is never inside one.
-/// - As on Redis's primary link, bulk lengths and argument counts have no limits of their own. Only the bytes held for one
-///   command or transaction are limited (`heldBytesMax`).
+/// - As on Redis's primary link, bulk lengths have no limit of their own. The bytes held for one command or transaction are
+///   limited (`heldBytesMax`), and the arguments of a command if [#limitArguments] is called.
 ///
 /// Thread: the node's loop.
 public final class ReplicaStreamParser implements AutoCloseable {
@@ -56,6 +56,7 @@ public final class ReplicaStreamParser implements AutoCloseable {
     private final ReplicatedCommand command = new ReplicatedCommand();
     private ByteBuf held = Unpooled.EMPTY_BUFFER;
     private long applied;
+    private long argumentsMax = Long.MAX_VALUE;
 
     /// The stream offset up to which the handler has looked ahead.
     private long aheadTo;
@@ -84,6 +85,11 @@ public final class ReplicaStreamParser implements AutoCloseable {
         this.applied = appliedOffset;
         this.heldBytesMax = heldBytesMax;
         this.handler = handler;
+    }
+
+    /// Refuses commands with more arguments, because each takes room on the Java heap.
+    public void limitArguments(long count) {
+        argumentsMax = count;
     }
 
     /// {@return offset after the last byte that was applied, which ACK and the next PSYNC refer to}
@@ -220,6 +226,10 @@ public final class ReplicaStreamParser implements AutoCloseable {
             if (count == 0) {
                 // An empty array is not a command; it counts like an empty line.
                 continue;
+            }
+            if (count > argumentsMax) {
+                throw new ProtocolViolation(
+                        "command of " + count + " arguments is too much for the Java heap");
             }
             commandStart = start;
             command.clear();
