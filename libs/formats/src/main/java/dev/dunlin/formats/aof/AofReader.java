@@ -306,7 +306,7 @@ public final class AofReader {
             takeReadAhead(mine);
             return;
         }
-        // A long command is parsed anew after each read, so reads grow with it.
+        // A long command is parsed again after each read, so reads grow with it.
         int bytes = Math.max(missing, Math.max(blockBytes, mine.writerIndex() / READ_AHEAD_PART));
         var target = mine.nioBuffer(mine.writerIndex(), Math.min(bytes, mine.writableBytes()));
         int count = input.read(target);
@@ -460,9 +460,8 @@ public final class AofReader {
                 block.rewind(mark);
                 return;
             }
-            // No write is one word of four letters. Were this taken for a command, the rest of the
-            // file would
-            // count as an incomplete transaction, and be cut off.
+            // No write is one word of four letters. If this counted as a command, the rest of the
+            // file would look like an incomplete transaction, and be cut off.
             if (inTransaction
                     && block.word(mark) == 1
                     && length == "exec".length()
