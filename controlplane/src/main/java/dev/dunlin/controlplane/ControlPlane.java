@@ -4,6 +4,7 @@ package dev.dunlin.controlplane;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.discovery.Leads;
+import dev.dunlin.base.file.DataFiles;
 import dev.dunlin.base.http.HttpPages;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.controlplane.console.ConsoleOptions;
@@ -57,7 +58,6 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,7 +111,7 @@ public final class ControlPlane implements AutoCloseable {
         this.renewals = renewals;
         pendingConnections = listener.pendingConnections();
         var credentials = Credentials.of(login, renewals);
-        Files.createDirectories(dataDirectory);
+        DataFiles.createDirectories(dataDirectory);
         store = new WorkflowStore(dataDirectory.resolve("workflows"));
         client = new LettuceNodeClient(credentials);
         var known =

@@ -5,6 +5,7 @@ import static dev.dunlin.base.advice.Advice.clusterctl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.base.file.AtomicFile;
+import dev.dunlin.base.file.DataFiles;
 import dev.dunlin.base.file.SmallFile;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.base.secrets.Passwords;
@@ -95,7 +96,7 @@ public final class ClusterSecrets {
 
     private static void write(Path file, String text) {
         try {
-            Files.createDirectories(file.getParent());
+            DataFiles.createDirectories(file.getParent());
             AtomicFile.replace(file, (text + "\n").getBytes(UTF_8));
         } catch (IOException e) {
             throw unusable(file, e);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.local;
 
+import dev.dunlin.base.file.DataFiles;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ExitCode;
 import java.io.File;
@@ -48,7 +49,7 @@ final class Processes {
             Map<String, String> environment) {
         Path directory = directory(process);
         try {
-            Files.createDirectories(directory);
+            DataFiles.createDirectories(directory);
             var detached = new ArrayList<String>();
             Path setsid = Path.of("/usr/bin/setsid");
             if (Files.isExecutable(setsid)) {
@@ -60,7 +61,9 @@ final class Processes {
                             .directory(directory.toFile())
                             .redirectInput(new File("/dev/null"))
                             .redirectErrorStream(true)
-                            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+                            .redirectOutput(
+                                    ProcessBuilder.Redirect.appendTo(
+                                            DataFiles.prepare(log).toFile()));
             builder.environment().putAll(environment);
             Process started = builder.start();
             long startMs =

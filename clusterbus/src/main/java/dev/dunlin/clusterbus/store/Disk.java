@@ -2,6 +2,7 @@
 package dev.dunlin.clusterbus.store;
 
 import dev.dunlin.base.file.AtomicFile;
+import dev.dunlin.base.file.DataFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -34,12 +35,7 @@ interface Disk {
     final class Real implements Disk {
         @Override
         public void write(Path file, byte[] content) throws IOException {
-            try (var channel =
-                    FileChannel.open(
-                            file,
-                            StandardOpenOption.CREATE,
-                            StandardOpenOption.TRUNCATE_EXISTING,
-                            StandardOpenOption.WRITE)) {
+            try (var channel = DataFiles.open(file, StandardOpenOption.TRUNCATE_EXISTING)) {
                 var buffer = ByteBuffer.wrap(content);
                 while (buffer.hasRemaining()) {
                     channel.write(buffer);
@@ -49,7 +45,7 @@ interface Disk {
 
         @Override
         public void overwrite(Path file, byte[] content) throws IOException {
-            try (var out = new RandomAccessFile(file.toFile(), "rw")) {
+            try (var out = new RandomAccessFile(DataFiles.prepare(file).toFile(), "rw")) {
                 byte[] padded =
                         Arrays.copyOf(content, Math.max(content.length, (int) out.length()));
                 Arrays.fill(padded, content.length, padded.length, (byte) '\n');

@@ -3,6 +3,7 @@ package dev.dunlin.clusterbus.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.base.file.DataFiles;
 import dev.dunlin.clusterbus.model.PersistedState;
 import dev.dunlin.clusterbus.store.NodesConfChecksum.Verdict;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -88,11 +88,7 @@ public final class NodesConfFile implements AutoCloseable {
     static NodesConfFile open(Path file, boolean tls, Disk disk)
             throws IOException, NodesConfException {
         Path absolute = file.toAbsolutePath();
-        var channel =
-                FileChannel.open(
-                        sibling(absolute, ".lock"),
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.WRITE);
+        var channel = DataFiles.open(sibling(absolute, ".lock"));
         FileLock lock = null;
         try {
             lock = tryLock(channel);

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.dunlin.base.file.DataFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,11 +87,7 @@ public final class EventLog {
             }
             String line = (unfinished ? "\n" : "") + JSON.writeValueAsString(event) + "\n";
             unfinished = true;
-            Files.write(
-                    newer,
-                    line.getBytes(UTF_8),
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.APPEND);
+            Files.write(DataFiles.prepare(newer), line.getBytes(UTF_8), StandardOpenOption.APPEND);
             unfinished = false;
         } catch (IOException e) {
             LOG.error("event not stored file={} reason=\"{}\"", newer, e.toString());

@@ -1,14 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.audit;
 
+import dev.dunlin.base.file.DataFiles;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 
 /// Where the lines of the audit log go.
 ///
@@ -24,12 +20,11 @@ interface AuditOutput {
         if (name.equals("stdout")) {
             return AuditOutput::print;
         }
-        Path file = Files.createDirectories(directory).resolve(name);
+        Path file = DataFiles.createDirectories(directory).resolve(name);
         // The file is opened for each batch, so logrotate may move or truncate it.
         AuditOutput output =
                 lines -> {
-                    createPrivately(file);
-                    try (var out = new FileOutputStream(file.toFile(), true)) {
+                    try (var out = new FileOutputStream(DataFiles.prepare(file).toFile(), true)) {
                         out.write(lines);
                     }
                 };
@@ -43,20 +38,6 @@ interface AuditOutput {
                     e);
         }
         return output;
-    }
-
-    /// Records have the names of users and keys. A file that exists keeps the mode that its operator has chosen.
-    private static void createPrivately(Path file) throws IOException {
-        try {
-            Files.createFile(
-                    file,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rw-r-----")));
-        } catch (FileAlreadyExistsException _) {
-            // The usual case.
-        } catch (NoSuchFileException | AccessDeniedException _) {
-            // Opening it fails too, with a message that has the reason.
-        }
     }
 
     private static void print(byte[] lines) throws IOException {

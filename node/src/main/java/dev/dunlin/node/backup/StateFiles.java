@@ -4,6 +4,7 @@ package dev.dunlin.node.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.base.file.AtomicFile;
+import dev.dunlin.base.file.DataFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -135,7 +136,7 @@ public final class StateFiles {
                 AtomicFile.syncDirectory(Objects.requireNonNull(file.getParent()));
             } else {
                 String text = lines.isEmpty() ? "" : String.join("\n", lines) + "\n";
-                AtomicFile.rewrite(file, text.getBytes(UTF_8), AtomicFile.SHARED);
+                AtomicFile.rewrite(file, text.getBytes(UTF_8), DataFiles.PERMISSIONS);
             }
             return null;
         } catch (IOException e) {

@@ -2,6 +2,7 @@
 package dev.dunlin.node.persistence;
 
 import dev.dunlin.base.file.AtomicFile;
+import dev.dunlin.base.file.DataFiles;
 import dev.dunlin.formats.codec.Crc64;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
@@ -41,12 +42,7 @@ public final class SnapshotOutput implements AutoCloseable {
     /// Opens the temporary file.
     public SnapshotOutput(SnapshotTarget target) throws IOException {
         this.target = target;
-        this.file =
-                FileChannel.open(
-                        target.temp(),
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.TRUNCATE_EXISTING,
-                        StandardOpenOption.WRITE);
+        this.file = DataFiles.open(target.temp(), StandardOpenOption.TRUNCATE_EXISTING);
     }
 
     /// Appends the readable bytes of `slice`. The caller keeps ownership of it.

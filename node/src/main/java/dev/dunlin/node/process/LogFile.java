@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.process;
 
+import dev.dunlin.base.file.DataFiles;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,7 +44,7 @@ final class LogFile {
 
     private void append(byte[] bytes) throws IOException {
         // Not a channel, which would refuse the line of a thread that was interrupted.
-        try (var out = new FileOutputStream(file.toFile(), true)) {
+        try (var out = new FileOutputStream(DataFiles.prepare(file).toFile(), true)) {
             out.write(bytes);
         }
     }

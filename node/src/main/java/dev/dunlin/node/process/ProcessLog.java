@@ -9,11 +9,11 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.AppenderBase;
+import dev.dunlin.base.file.DataFiles;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.ProcessDirectives;
 import dev.dunlin.node.config.Settings;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -85,7 +85,7 @@ public final class ProcessLog extends AppenderBase<ILoggingEvent> {
         if (!path.isEmpty()) {
             file =
                     new LogFile(
-                            Files.createDirectories(Path.of(settings.get(Directives.DIR)))
+                            DataFiles.createDirectories(Path.of(settings.get(Directives.DIR)))
                                     .resolve(path));
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.base.file.DataFiles;
 import dev.dunlin.node.disk.DiskClaim;
 import dev.dunlin.node.loop.Failures;
 import io.netty.buffer.ByteBuf;
@@ -232,12 +233,8 @@ final class SpoolFile implements AutoCloseable {
         FileChannel opened = file;
         if (opened == null) {
             opened =
-                    FileChannel.open(
-                            path,
-                            StandardOpenOption.CREATE,
-                            StandardOpenOption.TRUNCATE_EXISTING,
-                            StandardOpenOption.READ,
-                            StandardOpenOption.WRITE);
+                    DataFiles.open(
+                            path, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.READ);
             file = opened;
         }
         return opened;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.base.file.DataFiles;
 import dev.dunlin.formats.memory.Shadow;
 import dev.dunlin.node.audit.AuditLog;
 import dev.dunlin.node.backup.HeldSlots;
@@ -83,7 +84,6 @@ import dev.dunlin.store.offheap.SlabAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -354,7 +354,7 @@ final class NodeParts {
         backPressure = new BackPressure(loop, clients, clientMemory, stats);
         CommandProcessor processor = newProcessor(barrier);
 
-        Files.createDirectories(Path.of(settings.get(Directives.DIR)));
+        DataFiles.createDirectories(Path.of(settings.get(Directives.DIR)));
         startUp = newStartUp();
         hasData = startUp.hasData();
         if (!hasData) {

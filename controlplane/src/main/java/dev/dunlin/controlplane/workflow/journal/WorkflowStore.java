@@ -4,6 +4,7 @@ package dev.dunlin.controlplane.workflow.journal;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.dunlin.base.file.AtomicFile;
+import dev.dunlin.base.file.DataFiles;
 import dev.dunlin.controlplane.workflow.known.Cordons;
 import dev.dunlin.controlplane.workflow.known.JournalCodec;
 import dev.dunlin.controlplane.workflow.plan.Plan;
@@ -128,12 +129,8 @@ public final class WorkflowStore implements Closeable {
         this.directory = directory;
         this.beforeAppend = beforeAppend;
         this.afterAppend = afterAppend;
-        Files.createDirectories(directory);
-        lockChannel =
-                FileChannel.open(
-                        directory.resolve("lock"),
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.WRITE);
+        DataFiles.createDirectories(directory);
+        lockChannel = DataFiles.open(directory.resolve("lock"));
         lock = lockOrThrow(lockChannel, directory);
         configurations = new ConfigurationFiles(directory);
         cordons = new Cordons(directory.resolve("drained.json"));
@@ -202,12 +199,7 @@ public final class WorkflowStore implements Closeable {
         byte[] line = (crc(json) + " " + json + "\n").getBytes(StandardCharsets.UTF_8);
         Path file = directory.resolve(id + SUFFIX);
         boolean fresh = !Files.exists(file);
-        try (var channel =
-                FileChannel.open(
-                        file,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE)) {
+        try (var channel = DataFiles.open(file, StandardOpenOption.READ)) {
             channel.position(endOfLastLine(channel));
             channel.truncate(channel.position());
             var buffer = ByteBuffer.wrap(line);

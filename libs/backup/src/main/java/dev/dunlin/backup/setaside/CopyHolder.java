@@ -14,9 +14,10 @@ import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.SetAsideCopy;
+import dev.dunlin.base.file.DataFiles;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Files;
+import java.nio.channels.Channels;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -138,8 +139,9 @@ public final class CopyHolder {
                             "copy the files from the dir of " + address);
                 }
                 try (OutputStream out =
-                        Files.newOutputStream(
-                                directory.resolve(name), StandardOpenOption.CREATE_NEW)) {
+                        Channels.newOutputStream(
+                                DataFiles.open(
+                                        directory.resolve(name), StandardOpenOption.CREATE_NEW))) {
                     copyFile(link, copy, name, out, phase);
                 }
             }

@@ -4,6 +4,7 @@ package dev.dunlin.backup.store;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.base.file.AtomicFile;
+import dev.dunlin.base.file.DataFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -87,7 +88,7 @@ public final class DirectoryStore implements Store {
 
     @Override
     public Upload write(String path) throws IOException {
-        return write(path, UNFINISHED, "rw-r-----", Files::move);
+        return write(path, UNFINISHED, DataFiles.PERMISSIONS, Files::move);
     }
 
     @Override
@@ -138,7 +139,7 @@ public final class DirectoryStore implements Store {
 
     private void writeWhole(String path, byte[] content, Naming naming) throws IOException {
         try (Upload upload =
-                write(path, "." + UUID.randomUUID() + UNFINISHED, "rw-r-----", naming)) {
+                write(path, "." + UUID.randomUUID() + UNFINISHED, DataFiles.PERMISSIONS, naming)) {
             upload.write(content, 0, content.length);
             upload.commit();
         }

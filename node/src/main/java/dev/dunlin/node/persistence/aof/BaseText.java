@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.base.feed.FeedMarks;
+import dev.dunlin.base.file.DataFiles;
 import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.rdb.DumpPayload;
 import dev.dunlin.formats.rdb.LongString;
@@ -64,12 +65,7 @@ public final class BaseText {
     public static void convert(Path rdb, Path text, int databases, String annotation)
             throws IOException {
         try (InputStream input = Files.newInputStream(rdb);
-                FileChannel file =
-                        FileChannel.open(
-                                text,
-                                StandardOpenOption.CREATE,
-                                StandardOpenOption.TRUNCATE_EXISTING,
-                                StandardOpenOption.WRITE)) {
+                FileChannel file = DataFiles.open(text, StandardOpenOption.TRUNCATE_EXISTING)) {
             var out = new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES);
             out.write(annotation.getBytes(US_ASCII));
             var limits = new RdbLimits(RdbLimits.STRING_BYTES_MAX, databases, true, true);

@@ -2,16 +2,17 @@
 package dev.dunlin.node.persistence.aof;
 
 import dev.dunlin.base.file.AtomicFile;
+import dev.dunlin.base.file.DataFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
@@ -40,8 +41,7 @@ public final class SystemDisk implements Disk {
 
     @Override
     public OpenFile open(Path file, boolean empty) throws IOException {
-        FileChannel channel =
-                FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileChannel channel = DataFiles.open(file);
         if (empty) {
             channel.truncate(0);
         }
@@ -79,9 +79,14 @@ public final class SystemDisk implements Disk {
 
     @Override
     public void copy(Path from, Path to) throws IOException {
-        Files.copy(from, to, StandardCopyOption.REPLACE_EXISTING);
-        try (OpenFile copy = open(to, false)) {
-            copy.sync();
+        // Not Files.copy, which would pass on the permissions of an older file.
+        try (InputStream in = Files.newInputStream(from)) {
+            // It may be a link to `from`.
+            Files.deleteIfExists(to);
+            try (FileChannel copy = DataFiles.open(to)) {
+                in.transferTo(Channels.newOutputStream(copy));
+                copy.force(false);
+            }
         }
     }
 
@@ -96,7 +101,7 @@ public final class SystemDisk implements Disk {
 
     @Override
     public void createDirectory(Path directory) throws IOException {
-        Files.createDirectories(directory);
+        DataFiles.createDirectories(directory);
     }
 
     @Override

@@ -4,6 +4,7 @@ package dev.dunlin.node.persistence.aside;
 import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.file.DataFiles;
 import dev.dunlin.node.disk.DiskClaim;
 import dev.dunlin.node.persistence.aof.AofDirectory;
 import dev.dunlin.node.persistence.aof.Disk;
@@ -218,7 +219,7 @@ public record SetAsideStore(Disk disk, Path root, AofDirectory appendOnly, Path 
         for (int number = 2; disk.exists(directory); number++) {
             directory = root.resolve(name + "-" + number);
         }
-        return Files.createDirectory(directory);
+        return DataFiles.createDirectory(directory);
     }
 
     private static StoredCopy stored(Path directory) throws IOException {

@@ -4,8 +4,8 @@ package dev.dunlin.node.persistence.snapshot;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.READ;
-import static java.nio.file.StandardOpenOption.WRITE;
 
+import dev.dunlin.base.file.DataFiles;
 import dev.dunlin.node.disk.DiskBudget;
 import dev.dunlin.node.disk.DiskClaim;
 import dev.dunlin.node.disk.DiskUse;
@@ -107,7 +107,7 @@ public final class OldValuesFile {
         try {
             if (channel == null) {
                 Path path = directory.resolve("temp-old-values-" + UUID.randomUUID());
-                channel = FileChannel.open(path, CREATE_NEW, READ, WRITE, DELETE_ON_CLOSE);
+                channel = DataFiles.open(path, CREATE_NEW, READ, DELETE_ON_CLOSE);
             }
             transfer.run(channel);
             return null;
