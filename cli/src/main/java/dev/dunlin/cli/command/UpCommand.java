@@ -58,6 +58,7 @@ import picocli.CommandLine.Option;
         name = "up",
         description = {
             "Start a cluster on this machine and wait until it serves.",
+            "The nodes of a new cluster keep an append-only file, unless you pass --set appendonly=no.",
             "An existing cluster keeps its nodes and slots: only stopped processes are started."
         },
         footer = {
@@ -68,7 +69,7 @@ import picocli.CommandLine.Option;
             "  clusterctl up --shards 4 --replicas 2 --port-base 7101",
             "  clusterctl up --shards 1             failover without a cluster client",
             "  clusterctl up --durability lossless  no failover loses an acknowledged write",
-            "  clusterctl up --set maxmemory=1gb --set appendonly=yes",
+            "  clusterctl up --set maxmemory=1gb --set appendfsync=always",
             "  clusterctl up --in-process           all nodes in one process",
             "  clusterctl up --ask-password         a new cluster that requires a password",
             "",
@@ -154,6 +155,7 @@ final class UpCommand implements Callable<Integer> {
         var directory = new ClusterDirectory(session.directory(common));
         Path existing = directory.path();
         Optional<String> name = naming.checked();
+        directory.requireOutsidePackage(session.environment().home());
         try (var _ = directory.lock()) {
             var known = directory.load();
             known.ifPresent(state -> session.requireOurs(common, state));

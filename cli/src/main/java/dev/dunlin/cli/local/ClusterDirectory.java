@@ -46,6 +46,9 @@ public final class ClusterDirectory {
     /// A process with several nodes has a directory for each.
     private static final int NODES_CONF_DEPTH = 3;
 
+    /// A package contains this file, and a checkout does not. The launchers use the same test.
+    private static final String PACKAGE_FILE = "lib/SHA256SUMS";
+
     private final Path path;
     private final ObjectMapper mapper =
             JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
@@ -81,6 +84,44 @@ public final class ClusterDirectory {
                     "processes that it named may still run",
                     "move the directory away, and stop them by hand");
         }
+    }
+
+    /// Throws [CliException] if a new cluster would be inside an installed package, because an upgrade replaces that as a whole.
+    ///
+    /// @param home the root of the running checkout or package
+    public void requireOutsidePackage(Path home) {
+        if (Files.exists(home.resolve(PACKAGE_FILE))
+                && !Files.exists(path.resolve(STATE_FILE))
+                && existingPart(path).startsWith(existingPart(home))) {
+            throw new CliException(
+                    ExitCode.PRECONDITION,
+                    "an upgrade replaces " + home + ", and would delete the data in " + path,
+                    "nothing was started",
+                    Advice.of(
+                            clusterctl("up --dir DIR"),
+                            " with a directory outside " + home + ", or change to one first"));
+        }
+    }
+
+    /// {@return the nearest directory upwards that exists, without symbolic links}
+    private static Path existingPart(Path directory) {
+        Path existing = directory.toAbsolutePath();
+        while (!Files.exists(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        try {
+            return existing.toRealPath();
+        } catch (IOException e) {
+            throw unusable(directory, e);
+        }
+    }
+
+    private static CliException unusable(Path directory, IOException cause) {
+        return new CliException(
+                ExitCode.FAILED,
+                "cannot use " + directory + ": " + cause.getMessage(),
+                "nothing was changed",
+                Advice.of(clusterctl("up --dir DIR"), " (a directory you may write to)"));
     }
 
     /// {@return the identity in the nodes' files, which a stopped cluster has too}
@@ -148,11 +189,7 @@ public final class ClusterDirectory {
                 }
             };
         } catch (IOException e) {
-            throw new CliException(
-                    ExitCode.FAILED,
-                    "cannot use " + path + ": " + e.getMessage(),
-                    "nothing was changed",
-                    Advice.of(clusterctl("up --dir DIR"), " (a directory you may write to)"));
+            throw unusable(path, e);
         }
     }
 

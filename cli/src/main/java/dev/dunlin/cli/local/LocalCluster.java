@@ -14,6 +14,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +46,11 @@ public final class LocalCluster {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final String CONTROL_PLANE = "controlplane";
     private static final int NODES_MAX = 200;
+
+    /// Stored with the directives of a new cluster, so that an existing one keeps its persistence. The second applies only
+    /// if the user turns all files off: a replica then keeps no dump that would bring back deleted keys.
+    private static final Map<String, String> PERSISTENCE =
+            Map.of("appendonly", "yes", "rdb-del-sync-files", "yes");
 
     private final ClusterDirectory directory;
     private final NodeLauncher launcher;
@@ -129,6 +135,10 @@ public final class LocalCluster {
         processes.add(
                 new ManagedProcess(
                         CONTROL_PLANE, ManagedProcess.Kind.CONTROL_PLANE, controlPort, 1, 0, 0, 0));
+        var directives = new HashMap<>(PERSISTENCE);
+        if (shards == 1) {
+            directives.putAll(OneShardDirectives.initial(portBase, nodes));
+        }
         return new LocalState(
                 LocalState.VERSION,
                 shards,
@@ -140,7 +150,7 @@ public final class LocalCluster {
                 false,
                 null,
                 null,
-                shards == 1 ? OneShardDirectives.initial(portBase, nodes) : Map.of(),
+                directives,
                 processes);
     }
 

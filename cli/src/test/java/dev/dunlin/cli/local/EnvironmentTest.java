@@ -4,10 +4,13 @@ package dev.dunlin.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.cli.Cli;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Environment;
+import dev.dunlin.cli.base.ExitCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,6 +80,43 @@ class EnvironmentTest {
                 .hasMessageContaining("there is no cluster");
 
         assertThat(precious).exists();
+    }
+
+    @Test
+    void givenAnUnpackedTarball_whenUpWouldPutNewDataInside_thenItIsRefused() throws Exception {
+        Path home = Files.createDirectories(temp.resolve("dunlin/lib")).getParent();
+        Files.createFile(home.resolve("lib/SHA256SUMS"));
+        Path link = Files.createSymbolicLink(temp.resolve("link"), home);
+        // Without the refusal, this fails for its ports, and still starts nothing.
+        String[] up = {"up", "--port-base", "0"};
+
+        for (Cli cli :
+                List.of(new Cli(home), new Cli(home).with("DUNLIN_DIR", link + "/new/cluster"))) {
+            Cli.Result result = cli.run(up);
+
+            assertThat(result.status()).isEqualTo(ExitCode.PRECONDITION.status());
+            assertThat(result.err()).contains("an upgrade replaces " + home, "up --dir DIR");
+        }
+        try (var files = Files.list(home)) {
+            assertThat(files).containsExactly(home.resolve("lib"));
+        }
+
+        new ClusterDirectory(temp.resolve("dunlin-data")).requireOutsidePackage(home);
+        var existing = new ClusterDirectory(home.resolve(".dunlin/cluster"));
+        existing.save(LocalCluster.plan(3, 1, 7001, 7000, 5000, false));
+        existing.requireOutsidePackage(home);
+    }
+
+    @Test
+    void givenANewCluster_whenPlanned_thenItsNodesKeepAnAppendOnlyFile() {
+        for (int shards : new int[] {1, 3}) {
+            LocalState state = LocalCluster.plan(shards, 2, 7001, 7000, 5000, false);
+
+            assertThat(OneShardDirectives.ofNode(state, 7002))
+                    .containsEntry("appendonly", "yes")
+                    .containsEntry("rdb-del-sync-files", "yes");
+            assertThat(state.appendfsync()).as("it is not lossless").isNull();
+        }
     }
 
     @Test

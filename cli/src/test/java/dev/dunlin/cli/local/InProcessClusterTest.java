@@ -26,6 +26,10 @@ class InProcessClusterTest {
             try (var load = new WriteLoad(cluster.port(0))) {
                 load.awaitWrites(200);
                 String added = cluster.addNode();
+                assertThat(cluster.ok("call", "INFO", "persistence").out().lines())
+                        .filteredOn(line -> line.contains("aof_enabled:1"))
+                        .as("the added node too")
+                        .hasSize(7);
                 cluster.ok("reshard", "--to", added, "--count", "100", "--yes");
                 cluster.ok("failover", primary, "--yes");
                 load.awaitWrites(200);

@@ -124,7 +124,8 @@ abstract class LocalClusterContract {
                                 .lines()
                                 .filter("  2) 77"::equals))
                 .hasSize(NODES);
-        assertThat(cluster.state().directives()).containsOnlyKeys("slowlog-max-len");
+        assertThat(cluster.state().directives())
+                .containsOnlyKeys("appendonly", "rdb-del-sync-files", "slowlog-max-len");
         assertThat(cluster.cli().run("up", "--unset", "slowlog-max-len").status())
                 .isEqualTo(ExitCode.PRECONDITION.status());
         assertThat(topology()).isEqualTo(before);
