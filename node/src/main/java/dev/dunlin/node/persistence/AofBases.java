@@ -101,6 +101,7 @@ public final class AofBases {
     SnapshotJob begin(Consumer<Result> onEnd) {
         int port = settings.get(Directives.PORT);
         boolean rdb = settings.get(Directives.AOF_USE_RDB_PREAMBLE);
+        boolean empty = keyspace.isEmpty();
         DataFormat configured = DataFormat.of(settings.get(Directives.RDB_FORMAT));
         String annotation =
                 settings.get(Directives.AOF_TIMESTAMP_ENABLED)
@@ -134,7 +135,7 @@ public final class AofBases {
                 outcome -> {
                     switch (outcome) {
                         case SnapshotJob.Outcome.Done _ ->
-                                finish(target.file(), rdb ? null : text, annotation, onEnd);
+                                finish(target.file(), rdb ? null : text, annotation, empty, onEnd);
                         case SnapshotJob.Outcome.Failed(String reason) ->
                                 onEnd.accept(new Result.Failed(reason));
                         case SnapshotJob.Outcome.Cancelled _ ->
@@ -146,7 +147,12 @@ public final class AofBases {
     /// Converts the snapshot if that is wanted, and computes the checksum of the base, in the background.
     ///
     /// @param text the file for a base of commands, or null
-    private void finish(Path rdb, @Nullable Path text, String annotation, Consumer<Result> onEnd) {
+    private void finish(
+            Path rdb,
+            @Nullable Path text,
+            String annotation,
+            boolean empty,
+            Consumer<Result> onEnd) {
         Path base = text == null ? rdb : text;
         try {
             background.execute(() -> {
@@ -155,7 +161,9 @@ public final class AofBases {
                     if (text != null) {
                         BaseText.convert(rdb, text, keyspace.databases(), annotation);
                     }
-                    result = new Result.Made(NewBase.of(base, text == null));
+                    result =
+                            new Result.Made(
+                                    new NewBase(base, text == null, empty, NewBase.sumOf(base)));
                 } catch (IOException e) {
                     result = new Result.Failed(String.valueOf(e.getMessage()));
                     delete(base);

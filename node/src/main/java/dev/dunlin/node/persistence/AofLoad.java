@@ -62,6 +62,7 @@ final class AofLoad {
         /// @param cut the position in the replication history that the files contain, if any
         /// @param checksum that of the last increment
         /// @param logEnd the last bytes of the replication stream before the cut, if the change feed is on
+        /// @param unwritten whether the files have never had a write
         @SuppressWarnings("ArrayRecordComponent") // Results are not compared.
         record Loaded(
                 AofFiles files,
@@ -69,7 +70,8 @@ final class AofLoad {
                 Optional<SnapshotCut> cut,
                 StoredTime time,
                 AofChecksum checksum,
-                byte[] logEnd)
+                byte[] logEnd,
+                boolean unwritten)
                 implements Result {}
 
         /// The keyspace may contain part of the data, and must not be used.
@@ -140,7 +142,7 @@ final class AofLoad {
 
     /// Starts loading into an empty keyspace. The node counts as loading until the owner calls [LoadProgress#end].
     ///
-    /// @param dump the dump file, with which the append-only file begins when there is none yet; null when there is no dump either
+    /// @param dump the dump file, with which the append-only file begins if it has never had a write; null when there is no dump
     /// @param loaders creates the loader for a base that is an RDB file; called on the loop
     /// @param onDone called once, on the loop
     static void start(
@@ -176,21 +178,21 @@ final class AofLoad {
 
     private Result read() throws IOException, LoadException, InterruptedException {
         files.find();
-        long total = files.totalBytes();
-        if (dump != null && files.manifest().toLoad().isEmpty()) {
-            return begin(dump);
-        }
-        if (dump != null) {
-            LOG.warn("appendonly is on: the dump file is not loaded file={}", dump);
-        }
-        progressBegins(total);
+        progressBegins(files.totalBytes());
         List<AofFile> all = files.manifest().toLoad();
         checksums.verifyAll();
-        if (checksums.haveForeignWrites()) {
-            submit(commands::ofOtherServer);
-        }
         for (AofFile file : all) {
             requireSynced(file, files.size(file));
+        }
+        boolean unwritten = UnwrittenAof.matches(files);
+        if (dump != null && unwritten && (all.isEmpty() || !DataSetCheck.isEmpty(dump))) {
+            return begin(dump);
+        }
+        if (dump != null && !unwritten) {
+            LOG.warn("appendonly is on: the dump file is not loaded file={}", dump);
+        }
+        if (checksums.haveForeignWrites()) {
+            submit(commands::ofOtherServer);
         }
         int last = lastWithBytes(all);
         for (int i = 0; i < all.size(); i++) {
@@ -210,14 +212,16 @@ final class AofLoad {
                     Optional.of(new SnapshotCut(ReplicationId.DIVERGED, 0, db)),
                     time,
                     checksums.adopt(),
-                    new byte[0]);
+                    new byte[0],
+                    false);
         }
         Optional<SnapshotCut> cut = track.cut(db);
         byte[] logEnd =
                 cut.isPresent() && commands.isFollowed()
                         ? track.logEnd().read(files.path(all.getLast()), cut.get().offset())
                         : new byte[0];
-        return new Result.Loaded(files, files.baseBytes(), cut, time, checksums.adopt(), logEnd);
+        return new Result.Loaded(
+                files, files.baseBytes(), cut, time, checksums.adopt(), logEnd, unwritten);
     }
 
     private void requireSynced(AofFile file, long validBytes) throws IOException {
@@ -238,7 +242,7 @@ final class AofLoad {
         check();
     }
 
-    /// Loads the dump file, because the append-only file was just turned on, and makes it the first base.
+    /// Loads the dump file, because the append-only file has never had a write, and makes it the first base.
     private Result begin(Path from) throws IOException, LoadException, InterruptedException {
         try (FileChannel channel = FileChannel.open(from, StandardOpenOption.READ)) {
             progressBegins(channel.size());
@@ -248,14 +252,15 @@ final class AofLoad {
                     "cannot load " + from + ", which is left as it is: " + e.getMessage(),
                     DumpVerifier.isDamaged(from));
         }
-        files.beginWith(from, NewBase.of(from, true).sum());
+        files.beginWith(from, NewBase.sumOf(from));
         return new Result.Loaded(
                 files,
                 files.baseBytes(),
                 track.cut(streamDb),
                 times.time(),
                 new AofChecksum(),
-                new byte[0]);
+                new byte[0],
+                UnwrittenAof.matches(files));
     }
 
     private int lastWithBytes(List<AofFile> all) throws IOException {

@@ -51,9 +51,14 @@ public final class AofStart {
         keyspace.libraries().clear();
     }
 
+    /// {@return a number that rises with each change to the node's data}
+    long changes() {
+        return keyspace.changes();
+    }
+
     /// Loads the files into the node, which must be empty.
     ///
-    /// @param dump loaded instead when there are no files yet, and made the first of them; may be null
+    /// @param dump loaded instead when the files have never had a write, and made the first of them; may be null
     void load(AofFiles files, @Nullable Path dump, Consumer<AofLoad.Result> onDone) {
         AofLoad.start(
                 loop,

@@ -84,6 +84,9 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
     /// The files of the latest log. They may still have to be set aside when it has stopped.
     private @Nullable AofFiles lastFiles;
 
+    /// The value of [AofStart#changes] when files without a write were loaded; negative for other files.
+    private long unwrittenAt = -1;
+
     private long retryAtMs;
     private boolean heldWrites;
     private boolean syncsAreNeeded;
@@ -136,7 +139,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
 
     /// Loads the files, and continues to append to them.
     ///
-    /// @param dump loaded instead when there are no files yet; may be null
+    /// @param dump loaded instead when the files have never had a write; may be null
     /// @param onDone called on the loop
     void startUp(@Nullable Path dump, Consumer<StartUp.Result> onDone) {
         start.load(
@@ -176,6 +179,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
                             AofLog begun = begin(opened);
                             state = State.ON;
                             previous = Previous.LOADED;
+                            unwrittenAt = loaded.unwritten() ? start.changes() : -1;
                             loading.end();
                             rewrites.tidy(begun);
                             onDone.accept(new StartUp.Result.Ready(loaded.cut(), loaded.time()));
@@ -299,6 +303,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
     }
 
     private void stop() {
+        unwrittenAt = -1;
         rewrites.cancel();
         AofLog current = log;
         log = null;
@@ -369,6 +374,11 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
         return state == State.OPENING
                 || state == State.FIRST
                 || (state == State.WANTED && retryAtMs == 0);
+    }
+
+    /// {@return whether the files have never had a write} A dump file with data is then an operator's, for the next start.
+    public boolean isUnwritten() {
+        return unwrittenAt == start.changes();
     }
 
     // ---- Rewrites, time ----

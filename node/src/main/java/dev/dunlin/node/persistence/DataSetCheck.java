@@ -45,6 +45,27 @@ public final class DataSetCheck {
         }
     }
 
+    /// {@return whether the file is known to have neither keys nor functions} A load reports what is wrong with an unreadable one.
+    static boolean isEmpty(Path file) {
+        var limits = new RdbLimits(RdbLimits.STRING_BYTES_MAX, Integer.MAX_VALUE, true, true);
+        try (InputStream input = Files.newInputStream(file);
+                var reader = new RdbReader(RdbSource.of(input, Files.size(file)), limits)) {
+            while (true) {
+                switch (reader.next()) {
+                    case RdbRecord.Entry _, RdbRecord.Function _ -> {
+                        return false;
+                    }
+                    case RdbRecord.End _ -> {
+                        return true;
+                    }
+                    default -> {}
+                }
+            }
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
     /// {@return why the file cannot be loaded; empty if it can} A key that comes twice is found only by the load.
     public static Optional<String> problem(Path file, RdbLimits limits) {
         try (InputStream input = Files.newInputStream(file);

@@ -82,7 +82,7 @@ public final class StartUp {
     }
 
     /// Loads the append-only file if the node keeps one, else the dump file. An append-only file
-    /// that does not exist yet is created from the dump, so that turning it on loses nothing.
+    /// that has never had a write is created from the dump, so that turning it on loses nothing.
     ///
     /// @param onDone called once, on the loop
     public void load(Consumer<Result> onDone) {

@@ -10,8 +10,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a dump that was not loaded because an append-only file without keys counted. Redis leaves such files behind when
-/// `appendonly` is turned on for the first time, and then replaces the dump, which has all the data, with an empty one.
+/// Keeps a dump that was not loaded, beside an append-only file whose keys were all deleted. An operator may have put it there.
 ///
 /// Thread: one that may wait for the disk.
 final class UnloadedDump {

@@ -353,7 +353,8 @@ final class NodeShutdown implements Shutdown {
                 && switch (manner.save()) {
                     case YES -> true;
                     case NO -> false;
-                    case IF_CONFIGURED -> !settings.get(Directives.SAVE).isEmpty();
+                    case IF_CONFIGURED ->
+                            !settings.get(Directives.SAVE).isEmpty() && !appendOnly.isUnwritten();
                 };
     }
 

@@ -56,7 +56,7 @@ public record AofDirectory(Disk disk, Path path, String prefix) {
     }
 
     public boolean isEmpty() throws IOException {
-        return ownNames().isEmpty() && MARKS.stream().map(this::mark).noneMatch(disk::exists);
+        return ownNames().isEmpty() && marks().isEmpty();
     }
 
     private boolean isOwn(String name) {
@@ -73,11 +73,14 @@ public record AofDirectory(Disk disk, Path path, String prefix) {
         return ownNames().stream().map(path::resolve).toList();
     }
 
+    /// {@return the marks that exist}
+    List<Path> marks() {
+        return MARKS.stream().map(this::mark).filter(disk::exists).toList();
+    }
+
     /// {@return the marks that exist, and then the other files of this node}
     private List<Path> allOwnFiles() throws IOException {
-        return Stream.concat(
-                        MARKS.stream().map(this::mark).filter(disk::exists), ownFiles().stream())
-                .toList();
+        return Stream.concat(marks().stream(), ownFiles().stream()).toList();
     }
 
     /// Sets this node's files aside, so that none is left here.

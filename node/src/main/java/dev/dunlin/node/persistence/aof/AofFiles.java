@@ -289,18 +289,33 @@ public final class AofFiles {
         disk.syncDirectory(home);
     }
 
-    /// Uses a copy of a dump file as the first base. It must be a copy, because operators replace
-    /// dump files in place.
+    /// Uses a copy of a dump file as the first base, in place of any files that have never had a write. It must be a copy, because
+    /// operators replace dump files in place.
     ///
     /// @param dump a valid RDB file
     public void beginWith(Path dump, FileSum sum) throws IOException {
         createDirectory();
-        AofFile base = manifest.nextBase(prefix, true).withSum(sum);
         Path copy = directory.resolve("temp-" + prefix + ".base");
         disk.copy(dump, copy);
+        deleteUnwritten();
+        AofFile base = manifest.nextBase(prefix, true).withSum(sum);
         disk.rename(copy, path(base));
         store(manifest.withBase(base, 0));
         LOG.info("append-only file created from the dump file={}", dump);
+    }
+
+    /// After a crash in between, [LostManifest] lists the rest, which has had no write either.
+    private void deleteUnwritten() throws IOException {
+        List<Path> all = new ArrayList<>(own.marks());
+        all.add(manifestPath());
+        manifest.toLoad().reversed().forEach(file -> all.add(path(file)));
+        for (Path file : all) {
+            if (disk.exists(file)) {
+                disk.delete(file);
+                disk.syncDirectory(directory);
+            }
+        }
+        manifest = AofManifest.EMPTY;
     }
 
     /// {@return size of a file in bytes}
@@ -413,7 +428,12 @@ public final class AofFiles {
     }
 
     private AofFile nextBase(NewBase finished) {
-        return manifest.nextBase(prefix, finished.rdb()).withSum(finished.sum());
+        AofFile next = manifest.nextBase(prefix, finished.rdb());
+        if (finished.empty() && next.sequence() == 1) {
+            // An empty first base lets a start load the dump, whose keys may have been deleted.
+            next = manifest.withBase(next, 0).nextBase(prefix, finished.rdb());
+        }
+        return next.withSum(finished.sum());
     }
 
     /// Creates an increment that is valid only together with its base ([#installFirst]). Needed when the append-only file is

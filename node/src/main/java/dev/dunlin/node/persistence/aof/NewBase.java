@@ -12,9 +12,10 @@ import java.nio.file.Path;
 /// A base that is complete and on disk, but not in place yet.
 ///
 /// @param rdb whether it is an RDB file, not commands
-public record NewBase(Path file, boolean rdb, FileSum sum) {
-    /// Reads the whole file for its checksum.
-    public static NewBase of(Path file, boolean rdb) throws IOException {
+/// @param empty whether it has no keys
+public record NewBase(Path file, boolean rdb, boolean empty, FileSum sum) {
+    /// Reads a whole file for its checksum.
+    public static FileSum sumOf(Path file) throws IOException {
         var checksum = new AofChecksum();
         var block = new byte[AofVerifier.BLOCK_BYTES];
         try (InputStream input = Files.newInputStream(file)) {
@@ -22,6 +23,6 @@ public record NewBase(Path file, boolean rdb, FileSum sum) {
                 checksum.update(block, 0, count);
             }
         }
-        return new NewBase(file, rdb, checksum.sum());
+        return checksum.sum();
     }
 }

@@ -145,7 +145,7 @@ class AofPowerLossTest {
                 }
                 file.sync();
             }
-            return new NewBase(path, false, FileSum.of(bytes[0].array()));
+            return new NewBase(path, false, false, FileSum.of(bytes[0].array()));
         }
     }
 

@@ -5,6 +5,7 @@ import static dev.dunlin.node.server.TestNodes.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.ServerProcess;
 import dev.dunlin.node.server.ServerProcess.Kind;
@@ -14,9 +15,11 @@ import dev.dunlin.testkit.ExpectedErrors;
 import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a node with `appendonly yes` does with the files that it finds when it starts.
@@ -109,18 +112,82 @@ class AppendOnlyStartTest {
         assertThat(dir.resolve("appendonlydir")).doesNotExist();
     }
 
-    /// What Redis leaves when it is started with `appendonly yes` for the first time.
-    @Test
-    void givenAnEmptyAppendOnlyFileBesideADump_whenSaved_thenTheDumpIsKept() throws Exception {
-        Path dump = dir.resolve("dump.rdb");
-        try (Node node = start()) {
+    /// {@return a dump with the key `saved`}
+    private static byte[] dumpOfAnother(Path home) throws Exception {
+        try (Node node = TestNodes.ready(home, "save", "")) {
             ask(node, "SET", "saved", "1");
             ask(node, "SAVE");
         }
+        return Files.readAllBytes(home.resolve("dump.rdb"));
+    }
+
+    /// A package starts its service at once, and the operator brings the dump later.
+    @ParameterizedTest
+    @CsvSource({"yes, true", "yes, false", "no, true"})
+    void givenAFileThatNeverHadAWrite_whenRestartedWithADump_thenItBeginsWithTheDump(
+            String preamble, boolean stopsFirst, @TempDir Path other) throws Exception {
+        byte[] saved = dumpOfAnother(other);
+        Path dump = dir.resolve("dump.rdb");
+        String[] shipped = {
+            "appendonly", "yes", "save", "3600 1", "aof-use-rdb-preamble", preamble
+        };
+        try (Node node = start(shipped)) {
+            ask(node, "SAVE");
+        }
+        try (Node node = start(shipped)) {
+            if (!stopsFirst) {
+                Files.write(dump, saved);
+            }
+            shutDown(node);
+        }
+        if (stopsFirst) {
+            Files.write(dump, saved);
+        }
+        try (Node node = start(shipped)) {
+            Files.delete(dump);
+            assertThat(ask(node, "INCR", "saved")).isEqualTo(":2");
+            assertThat(KeptCopies.copies(node)).isEmpty();
+        }
+        try (Node node = start(shipped)) {
+            assertThat(ask(node, "GET", "saved")).isEqualTo("$2");
+        }
+    }
+
+    private static void shutDown(Node node) {
+        node.signal(Directives.SHUTDOWN_ON_SIGTERM);
+        node.awaitDrained();
+    }
+
+    @Test
+    void givenTheFirstWrite_whenShutDown_thenTheDumpIsSaved() throws Exception {
+        try (Node node = start("appendonly", "yes", "save", "3600 1")) {
+            ask(node, "SET", "saved", "1");
+            shutDown(node);
+        }
+        assertThat(dir.resolve("dump.rdb")).exists();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "yes, DEL saved,",
+        "yes, FLUSHALL,",
+        "yes, FLUSHALL, BGREWRITEAOF",
+        "no, DEL saved, BGREWRITEAOF",
+        "no, FLUSHALL, CONFIG SET appendonly yes"
+    })
+    void givenAFileWhoseKeysWereDeleted_whenStartedBesideAnOldDump_thenThatIsOnlyKept(
+            String appendOnly, String deletion, @Nullable String rewrite) throws Exception {
+        Path dump = dir.resolve("dump.rdb");
+        try (Node node = start("appendonly", appendOnly)) {
+            ask(node, "SET", "saved", "1");
+            ask(node, "SAVE");
+            ask(node, deletion.split(" "));
+            if (rewrite != null) {
+                ask(node, rewrite.split(" "));
+                TestNodes.awaitInfo(node, "aof_rewrites", "1");
+            }
+        }
         byte[] saved = Files.readAllBytes(dump);
-        Files.delete(dump);
-        start("appendonly", "yes").close();
-        Files.write(dump, saved);
         for (int round = 0; round < 2; round++) {
             try (Node node = start("appendonly", "yes")) {
                 assertThat(ask(node, "DBSIZE")).isEqualTo(":0");
