@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.file.AtomicFile;
+import dev.dunlin.base.file.DataFiles;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ExitCode;
 import java.io.IOException;
@@ -20,7 +21,6 @@ import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -144,9 +144,11 @@ public final class ClusterDirectory {
     /// Writes the state; a crash leaves the old one or the new one.
     public void save(LocalState state) {
         try {
-            Files.createDirectories(path);
+            DataFiles.createDirectories(path);
             AtomicFile.rewrite(
-                    path.resolve(STATE_FILE), mapper.writeValueAsBytes(state), AtomicFile.SHARED);
+                    path.resolve(STATE_FILE),
+                    mapper.writeValueAsBytes(state),
+                    DataFiles.PERMISSIONS);
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.FAILED,
@@ -167,12 +169,8 @@ public final class ClusterDirectory {
     /// Throws [CliException] when another clusterctl holds it.
     public Lock lock() {
         try {
-            Files.createDirectories(path);
-            var channel =
-                    FileChannel.open(
-                            path.resolve("lock"),
-                            StandardOpenOption.CREATE,
-                            StandardOpenOption.WRITE);
+            DataFiles.createDirectories(path);
+            var channel = DataFiles.open(path.resolve("lock"));
             if (!tryLock(channel)) {
                 channel.close();
                 throw new CliException(

@@ -16,9 +16,6 @@ public final class AtomicFile {
     /// For a file that may hold passwords or their hashes.
     public static final String PRIVATE = "rw-------";
 
-    /// The umask may take permissions away.
-    public static final String SHARED = "rw-rw-rw-";
-
     /// EINVAL and EBADF, of which the JDK gives only the text.
     private static final Set<String> UNSUPPORTED =
             Set.of("Invalid argument", "Bad file descriptor");
