@@ -17,7 +17,9 @@ await hello client 1 6379 -c get greeting
 [ "$(client 1 6379 -c get '{alice}:balance')" = 25 ]
 await NOAUTH on 1 redis-cli --tls --cacert /etc/dunlin/ca.crt -h 10.0.0.2 ping
 await NOPERM client 1 6379 --user app --pass "$app_password" flushall
-await 'status 7' on 1 sh -c "clusterctl status; echo status \$?"
+# Root finds the control plane's token, and other users do not.
+await 'status 0' on 1 sh -c "clusterctl workflow list; echo status \$?"
+await 'status 7' on 1 runuser -u nobody -- env HOME=/tmp sh -c "clusterctl status; echo status \$?"
 
 echo "== the examples write while a primary's server is lost"
 for primary in 2 3 4 5 6; do

@@ -298,7 +298,7 @@ controlPlane:
   # -- An existing service account for it; empty means that one is created, unless `serviceAccount.create` is false.
   serviceAccountName: ""
   # -- A Secret with the tokens of its callers, as lines of `ROLE NAME TOKEN`. Without one, the control plane of a cluster with a password
-  # -- or TLS serves only `kubectl exec` and `kubectl port-forward`.
+  # -- or TLS makes an admin token, which `clusterctl token` prints in its pod.
   tokensSecret: ""
   # -- Its key with those lines.
   tokensKey: tokens

@@ -59,7 +59,8 @@ function signIn() {
     {},
     brand(),
     h('h1', {}, 'Sign in'),
-    h('p.muted', {}, 'Use a token from the control plane’s token file. It is kept only in this tab.'),
+    h('p.muted', {}, 'Use your token, or run this on the control plane’s machine. The token is kept only in this tab.'),
+    commandLine('clusterctl token'),
     token() && notice('bad', 'The control plane does not accept this token.'),
     form(
       (value) => useToken(value('token')),

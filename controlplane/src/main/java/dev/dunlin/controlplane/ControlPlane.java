@@ -13,6 +13,7 @@ import dev.dunlin.controlplane.console.JsonGateway;
 import dev.dunlin.controlplane.events.EventLog;
 import dev.dunlin.controlplane.events.EventRecorder;
 import dev.dunlin.controlplane.grpc.AccessInterceptor;
+import dev.dunlin.controlplane.grpc.AccessService;
 import dev.dunlin.controlplane.grpc.CallMetrics;
 import dev.dunlin.controlplane.grpc.CheckService;
 import dev.dunlin.controlplane.grpc.ClusterService;
@@ -163,6 +164,7 @@ public final class ControlPlane implements AutoCloseable {
                                         client,
                                         new Round(Executors::newVirtualThreadPerTaskExecutor),
                                         events)),
+                        new AccessService(access),
                         new PlanService(changes),
                         new WorkflowService(changes, runner, access, events),
                         configuration,

@@ -85,7 +85,7 @@ final class Flags {
             names = "--token-file",
             paramLabel = "FILE",
             description =
-                    "Tokens of callers, as lines of ROLE NAME TOKEN. The roles are viewer, operator and admin.")
+                    "Tokens of callers, as lines of ROLE NAME TOKEN. The roles are viewer, operator and admin. Default: unless --anonymous-role is admin, the control plane makes the file \"token\" in --data-dir, which clusterctl finds for the same user and for root.")
     @Nullable Path tokenFile;
 
     @Option(
@@ -106,10 +106,8 @@ final class Flags {
     @Option(
             names = "--anonymous-role",
             paramLabel = "ROLE",
-            description = {
-                "Role of a caller without a token, or none. Default: none with --token-file, else admin.",
-                "A control plane that has credentials for the nodes, but neither --token-file nor --tls-client-ca, by default serves only its own machine."
-            })
+            description =
+                    "Role of a caller without a token, or none. Default: none with --token-file, or with a user, password or certificate for the nodes but no --tls-client-ca; else admin.")
     @Nullable String anonymousRole;
 
     @Option(

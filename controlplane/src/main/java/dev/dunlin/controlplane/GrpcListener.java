@@ -9,12 +9,14 @@ import dev.dunlin.controlplane.access.Tokens;
 import dev.dunlin.controlplane.grpc.AccessInterceptor;
 import dev.dunlin.controlplane.grpc.PendingConnections;
 import dev.dunlin.controlplane.grpc.RenewedSslContext;
+import dev.dunlin.controlplane.secrets.OwnToken;
 import dev.dunlin.controlplane.secrets.Renewals;
 import io.grpc.ServerBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -66,13 +68,7 @@ record GrpcListener(
             tls = renewals.watch("certificates for callers", options.tls()::load);
             builder.sslContext(new RenewedSslContext(tls));
         }
-        Path file = options.tokenFile();
-        var rules =
-                AccessRules.of(
-                        file == null ? null : renewals.watch("tokens", () -> tokens(file)),
-                        options.anonymousRole(),
-                        options.wantsCertificates(),
-                        options.login().hasSecret());
+        AccessRules rules = rules(options, renewals);
         if (options.console() != null && options.console().listen().isUnresolved()) {
             throw new IOException("the host of --console-listen cannot be resolved");
         }
@@ -89,6 +85,26 @@ record GrpcListener(
                 Optional.of(pendingConnections));
     }
 
+    /// Without a token file, the control plane makes one, unless everybody is an admin anyway.
+    private static AccessRules rules(Options options, Renewals renewals) throws IOException {
+        Path given = options.tokenFile();
+        Role anonymous =
+                Objects.requireNonNullElse(
+                        options.anonymousRole(),
+                        AccessRules.defaultRole(
+                                given != null,
+                                options.wantsCertificates(),
+                                options.login().givesAccess()));
+        if (given == null && anonymous == Role.ADMIN) {
+            return AccessRules.OPEN;
+        }
+        Path file = given == null ? OwnToken.ensure(options.dataDirectory()) : given;
+        return new AccessRules(
+                renewals.watch("tokens", () -> tokens(file)),
+                given == null ? file.toString() : "",
+                anonymous);
+    }
+
     private static Tokens tokens(Path file) throws IOException {
         try {
             return Tokens.parse(SmallFile.lines(file));
@@ -98,12 +114,9 @@ record GrpcListener(
     }
 
     private static void warn(Options options, AccessRules rules) {
-        if (rules.remote().includes(Role.OPERATOR) && !options.wantsCertificates()) {
+        if (rules.anonymous().includes(Role.OPERATOR) && !options.wantsCertificates()) {
             LOG.warn(
                     "anyone who can reach the port can change the cluster; require authentication with --token-file or --tls-client-ca");
-        } else if (rules.tokens() == null && rules.remote() == Role.NONE) {
-            LOG.warn(
-                    "calls from other machines are refused; allow them with --token-file or --tls-client-ca");
         } else if (rules.tokens() != null && options.tls() == null) {
             LOG.warn("tokens cross the network unencrypted; --tls-cert and --tls-key protect them");
         }

@@ -114,17 +114,11 @@ public record Options(
         if (word == null) {
             return null;
         }
-        Role role =
-                Role.parse(word)
-                        .orElseThrow(() ->
-                                new IllegalArgumentException(
-                                        "--anonymous-role must be none, viewer, operator or admin, not "
-                                                + word));
-        if (role == Role.NONE && flags.tokenFile == null) {
-            throw new IllegalArgumentException(
-                    "--anonymous-role none needs --token-file, or every call would be denied");
-        }
-        return role;
+        return Role.parse(word)
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                "--anonymous-role must be none, viewer, operator or admin, not "
+                                        + word));
     }
 
     private static @Nullable Durability durability(Flags flags) {

@@ -99,8 +99,6 @@ class OptionsTest {
                         "needs --node-tls-ca",
                         "--anonymous-role root",
                         "viewer, operator or admin",
-                        "--anonymous-role none",
-                        "needs --token-file",
                         "--token t",
                         "unknown option",
                         "--log-format xml",

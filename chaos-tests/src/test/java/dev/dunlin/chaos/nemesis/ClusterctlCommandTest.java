@@ -65,6 +65,7 @@ class ClusterctlCommandTest {
                     "context show",
                     "context set",
                     "context delete",
+                    "token",
                     "completion",
                     "complete-nodes",
                     "version",

@@ -37,7 +37,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.ProtoUtils;
-import io.grpc.stub.MetadataUtils;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -51,6 +50,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import javax.net.ssl.SSLException;
@@ -91,16 +91,23 @@ public final class Connection implements AutoCloseable {
     private final AutoCloseable owner;
     private final boolean inProcess;
     private final boolean tls;
+    private final Supplier<String> token;
     private Remedies remedies = Remedies.NONE;
     private List<String> seeds = List.of();
 
     private Connection(
-            String name, Channel channel, AutoCloseable owner, boolean inProcess, boolean tls) {
+            String name,
+            Channel channel,
+            AutoCloseable owner,
+            boolean inProcess,
+            boolean tls,
+            Supplier<String> token) {
         this.name = name;
         this.channel = channel;
         this.owner = owner;
         this.inProcess = inProcess;
         this.tls = tls;
+        this.token = token;
     }
 
     /// Connects to the control plane at `HOST:PORT`; errors show on the first call.
@@ -116,13 +123,6 @@ public final class Connection implements AutoCloseable {
         if (!credentials.serverName().isEmpty()) {
             builder.overrideAuthority(credentials.serverName());
         }
-        if (!credentials.token().isEmpty()) {
-            var headers = new Metadata();
-            headers.put(
-                    Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
-                    "Bearer " + credentials.token());
-            builder.intercept(MetadataUtils.newAttachHeadersInterceptor(headers));
-        }
         // gRPC's own loop would outlive the channel, and the JVM would wait 300 ms for it at exit.
         var loop =
                 new MultiThreadIoEventLoopGroup(
@@ -131,16 +131,24 @@ public final class Connection implements AutoCloseable {
                         NioIoHandler.newFactory());
         ManagedChannel channel =
                 builder.eventLoopGroup(loop).channelType(NioSocketChannel.class).build();
+        var header =
+                new TokenHeader(connection -> {
+                    if (credentials.token().isEmpty()) {
+                        return FoundToken.of(channel, connection);
+                    }
+                    return credentials.isItsServer().getAsBoolean() ? credentials.token() : "";
+                });
         return new Connection(
                 target,
-                channel,
+                ClientInterceptors.intercept(channel, header),
                 () -> {
                     channel.shutdownNow();
                     boolean _ = channel.awaitTermination(1, TimeUnit.SECONDS);
                     loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
                 },
                 false,
-                credentials.tls() != null);
+                credentials.tls() != null,
+                header::latest);
     }
 
     private static SslContext sslContext(TlsMaterial tls) {
@@ -162,7 +170,7 @@ public final class Connection implements AutoCloseable {
             PrivateDirectory.create(dataDirectory);
             var controlPlane = InProcessControlPlane.start(dataDirectory, seeds, login, leads);
             return new Connection(
-                    seeds.getFirst(), controlPlane.channel(), controlPlane, true, false);
+                    seeds.getFirst(), controlPlane.channel(), controlPlane, true, false, () -> "");
         } catch (IllegalArgumentException e) {
             throw new CliException(
                     ExitCode.USAGE,
@@ -188,7 +196,12 @@ public final class Connection implements AutoCloseable {
     /// {@return the same connection, whose calls pass the interceptor} Closing either closes both.
     public Connection through(ClientInterceptor interceptor) {
         return new Connection(
-                name, ClientInterceptors.intercept(channel, interceptor), owner, inProcess, tls);
+                name,
+                ClientInterceptors.intercept(channel, interceptor),
+                owner,
+                inProcess,
+                tls,
+                token);
     }
 
     /// {@return the addresses of a few nodes that answer; none if the control plane cannot tell}
@@ -211,6 +224,11 @@ public final class Connection implements AutoCloseable {
     /// {@return the address of the control plane, or the first seed}
     String name() {
         return name;
+    }
+
+    /// {@return the token that the latest call has sent; empty for none}
+    public String token() {
+        return token.get();
     }
 
     public boolean isInProcess() {

@@ -20,7 +20,8 @@ record CommandGroup(String title, List<Object> commands) {
                         new DownCommand(session),
                         new CreateCommand(session),
                         new NameCommand(session),
-                        new ContextCommand(session)),
+                        new ContextCommand(session),
+                        new TokenCommand(session)),
                 of(
                         "Inspect",
                         new StatusCommand(session),

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 
 /// The files of a local cluster that was made with a password. Only their owner can read them.
 ///
@@ -27,11 +28,13 @@ import java.util.List;
 public final class ClusterSecrets {
     private static final int TOKEN_BYTES = 32;
 
+    private final ClusterDirectory directory;
     private final Path password;
     private final Path directives;
     private final Path tokens;
 
     public ClusterSecrets(ClusterDirectory directory) {
+        this.directory = directory;
         password = directory.path().resolve("secrets/password");
         directives = directory.path().resolve("secrets/redis.conf");
         tokens = directory.path().resolve("secrets/tokens");
@@ -74,11 +77,23 @@ public final class ClusterSecrets {
     public ClientCredentials credentials() {
         try {
             return exist()
-                    ? new ClientCredentials(Tokens.toSend(SmallFile.lines(tokens)), null, "")
+                    ? new ClientCredentials(
+                            Tokens.toSend(SmallFile.lines(tokens)),
+                            null,
+                            "",
+                            this::isControlPlaneRunning)
                     : ClientCredentials.NONE;
         } catch (IOException | IllegalArgumentException e) {
             throw unusable(tokens, e);
         }
+    }
+
+    /// While it is down, a program of another user may have its port.
+    private boolean isControlPlaneRunning() {
+        return directory.load().stream()
+                .flatMap(state -> state.processes().stream())
+                .filter(process -> process.kind() == ManagedProcess.Kind.CONTROL_PLANE)
+                .anyMatch(new Processes(directory.path())::isRunning);
     }
 
     /// {@return the file with the tokens of the control plane}
@@ -96,7 +111,7 @@ public final class ClusterSecrets {
 
     private static void write(Path file, String text) {
         try {
-            DataFiles.createDirectories(file.getParent());
+            DataFiles.createDirectories(Objects.requireNonNull(file.getParent()));
             AtomicFile.replace(file, (text + "\n").getBytes(UTF_8));
         } catch (IOException e) {
             throw unusable(file, e);

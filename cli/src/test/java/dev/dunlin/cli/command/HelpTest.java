@@ -78,6 +78,7 @@ class HelpTest {
                 "recover",
                 "accept-data-loss",
                 "context",
+                "token",
                 "set-aside",
                 "workflow",
                 "backup",

@@ -43,7 +43,7 @@ class ContextTest {
     private static final List<String> CONNECTING =
             List.of(
                     """
-                    name x; status; check; check --production; events; top; big-keys; locate k; support-bundle -;
+                    name x; token; status; check; check --production; events; top; big-keys; locate k; support-bundle -;
                     config set hz=11 -y; user set u on -y; function get; durability lossless -y; call FLUSHALL -y;
                     scale --shards 2 -y; add-node ADDRESS -y; remove-node ADDRESS -y; reshard --to ADDRESS --count 1 -y;
                     rebalance -y; undo wf-000001 -y; failover ADDRESS -y; drain ADDRESS -y; uncordon ADDRESS -y;

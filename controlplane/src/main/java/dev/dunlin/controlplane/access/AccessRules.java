@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.access;
 
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -8,37 +9,33 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param tokens the current tokens; null without a token file, and then a token that is sent is
 ///     ignored
-/// @param local the role of a caller without a token who comes over loopback
-/// @param remote the role of any other caller without a token
-public record AccessRules(@Nullable Supplier<Tokens> tokens, Role local, Role remote) {
+/// @param ownFile the path of the token file if the control plane has made it, else empty
+/// @param anonymous the role of a caller without a token
+public record AccessRules(@Nullable Supplier<Tokens> tokens, String ownFile, Role anonymous) {
     /// Everybody may do everything.
-    public static final AccessRules OPEN = new AccessRules(null, Role.ADMIN, Role.ADMIN);
+    public static final AccessRules OPEN = new AccessRules(null, "", Role.ADMIN);
 
-    /// {@return the rules that follow from the control plane's options}
+    /// {@return the role of a caller without a token, unless `--anonymous-role` chooses one} Coming over loopback proves nothing, because every
+    /// user of the machine can do that.
     ///
-    /// @param anonymous the role without a token, null if none was chosen
+    /// @param hasTokenFile whether the control plane was given one
     /// @param certified whether every caller has presented a client certificate
-    /// @param holdsSecret whether the control plane has credentials for the nodes, which
+    /// @param holdsLogin whether the control plane has a login for the nodes, which
     ///     unauthenticated callers must not be able to use
-    public static AccessRules of(
-            @Nullable Supplier<Tokens> tokens,
-            @Nullable Role anonymous,
-            boolean certified,
-            boolean holdsSecret) {
-        if (anonymous != null) {
-            return new AccessRules(tokens, anonymous, anonymous);
-        }
-        if (tokens != null) {
-            return new AccessRules(tokens, Role.NONE, Role.NONE);
-        }
-        return holdsSecret && !certified ? new AccessRules(null, Role.ADMIN, Role.NONE) : OPEN;
+    public static Role defaultRole(boolean hasTokenFile, boolean certified, boolean holdsLogin) {
+        return hasTokenFile || (holdsLogin && !certified) ? Role.NONE : Role.ADMIN;
+    }
+
+    /// {@return the token that the control plane has made, if any}
+    public Optional<String> ownToken() {
+        return tokens == null || ownFile.isEmpty() ? Optional.empty() : tokens.get().first();
     }
 
     /// {@return the caller. A wrong token gives no role, even where a missing one would}
-    public Caller caller(@Nullable String token, boolean loopback) {
+    public Caller caller(@Nullable String token) {
         if (token != null && tokens != null) {
             return tokens.get().ownerOf(token).orElse(new Caller("(unknown)", Role.NONE));
         }
-        return new Caller("(anonymous)", loopback ? local : remote);
+        return new Caller("(anonymous)", anonymous);
     }
 }

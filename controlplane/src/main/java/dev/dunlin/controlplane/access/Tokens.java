@@ -76,9 +76,13 @@ public final class Tokens {
             require(TOKEN.matcher(text).matches(), TOKEN_RULE);
             return text;
         }
-        return parse(lines).callers.keySet().stream()
-                .findFirst()
+        return parse(lines)
+                .first()
                 .orElseThrow(() -> new IllegalArgumentException("it holds no token"));
+    }
+
+    Optional<String> first() {
+        return callers.keySet().stream().findFirst();
     }
 
     /// {@return the caller that owns the token. Every token is compared in full, so timing reveals

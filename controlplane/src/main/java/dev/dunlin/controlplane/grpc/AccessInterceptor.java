@@ -5,6 +5,7 @@ import dev.dunlin.controlplane.access.AccessRules;
 import dev.dunlin.controlplane.access.Caller;
 import dev.dunlin.controlplane.access.Role;
 import dev.dunlin.controlplane.workflow.plan.Plan;
+import io.grpc.Attributes;
 import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -19,7 +20,6 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import java.net.InetAddress;
 import java.net.SocketAddress;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +33,7 @@ public final class AccessInterceptor implements ServerInterceptor {
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
     private static final String BEARER = "Bearer ";
     private static final Context.Key<CallInfo> CALL_INFO = Context.key("visit");
+    private static final Context.Key<Attributes> CONNECTION = Context.key("connection");
 
     private final AccessRules rules;
     private final Consumer<SocketAddress> admitted;
@@ -86,7 +87,10 @@ public final class AccessInterceptor implements ServerInterceptor {
                     }
                 };
         return Contexts.interceptCall(
-                Context.current().withValue(CALL_INFO, info), watched, headers, next);
+                Context.current().withValues(CALL_INFO, info, CONNECTION, call.getAttributes()),
+                watched,
+                headers,
+                next);
     }
 
     /// Throws the refusal unless the caller of the current call may steer workflows of this kind.
@@ -99,6 +103,15 @@ public final class AccessInterceptor implements ServerInterceptor {
         return CALL_INFO.get();
     }
 
+    /// {@return the connection of the call that this thread serves}
+    static Attributes currentConnection() {
+        return CONNECTION.get();
+    }
+
+    AccessRules rules() {
+        return rules;
+    }
+
     private static @Nullable String token(Metadata headers) {
         String value = headers.get(AUTHORIZATION);
         return value != null && value.regionMatches(true, 0, BEARER, 0, BEARER.length())
@@ -107,9 +120,8 @@ public final class AccessInterceptor implements ServerInterceptor {
     }
 
     private CallInfo admit(ServerCall<?, ?> call, @Nullable String token, Role needed) {
-        boolean loopback =
-                CallInfo.address(call).filter(InetAddress::isLoopbackAddress).isPresent();
-        var info = CallInfo.of(call, rules.caller(token, loopback));
+
+        var info = CallInfo.of(call, rules.caller(token));
         if (info.caller().role() == Role.NONE && needed != Role.NONE) {
             audit.denied(info, needed);
             throw Replies.denial(Status.UNAUTHENTICATED, whyUnknown(token), advice(needed));
@@ -130,21 +142,22 @@ public final class AccessInterceptor implements ServerInterceptor {
         }
     }
 
-    private String whyUnknown(@Nullable String token) {
-        if (rules.tokens() == null) {
-            return "the control plane has no tokens, and so serves only its own machine";
-        }
+    private static String whyUnknown(@Nullable String token) {
         return token == null
                 ? "the control plane requires a token"
                 : "the control plane does not know this token";
     }
 
     private String advice(Role needed) {
-        return rules.tokens() == null
-                ? "start the control plane with --token-file FILE, or with --anonymous-role "
-                        + needed.word()
-                : "give a token of the role "
+        String give =
+                "give a token of the role "
                         + needed.word()
                         + " with --token-file FILE or DUNLIN_TOKEN";
+        return rules.ownFile().isEmpty()
+                ? give
+                : give
+                        + "; the control plane's own is in "
+                        + rules.ownFile()
+                        + " on its machine, where its user and root need no option";
     }
 }

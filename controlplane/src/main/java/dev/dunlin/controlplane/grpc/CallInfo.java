@@ -32,7 +32,7 @@ record CallInfo(String method, Caller caller, String address, String certificate
         return name.substring(name.lastIndexOf('.') + 1);
     }
 
-    static Optional<InetAddress> address(ServerCall<?, ?> call) {
+    private static Optional<InetAddress> address(ServerCall<?, ?> call) {
         return call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)
                         instanceof InetSocketAddress peer
                 ? Optional.of(peer.getAddress())

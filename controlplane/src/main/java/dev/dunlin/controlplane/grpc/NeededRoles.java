@@ -15,7 +15,7 @@ final class NeededRoles {
     static Role toCall(String fullMethodName) {
         return switch (fullMethodName) {
             case "grpc.health.v1.Health/Check", "grpc.health.v1.Health/Watch" -> Role.NONE;
-            case V1 + "ConsoleService/GetSession" -> Role.NONE;
+            case V1 + "AccessService/ProveToken", V1 + "ConsoleService/GetSession" -> Role.NONE;
             case V1 + "ConsoleService/GetRecentLoad",
                     V1 + "ConsoleService/ListClients",
                     V1 + "ConsoleService/ListSlowCommands",

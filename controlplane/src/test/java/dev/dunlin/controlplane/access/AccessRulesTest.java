@@ -13,28 +13,21 @@ class AccessRulesTest {
 
     @Test
     void givenNoToken_whenCalling_thenTheRoleFollowsFromHowItWasStarted() {
-        assertRoles(AccessRules.of(null, null, false, false), Role.ADMIN, Role.ADMIN);
-        assertRoles(AccessRules.of(null, null, false, true), Role.ADMIN, Role.NONE);
-        assertRoles(AccessRules.of(null, null, true, true), Role.ADMIN, Role.ADMIN);
-        assertRoles(AccessRules.of(null, Role.VIEWER, false, true), Role.VIEWER, Role.VIEWER);
-        assertRoles(
-                AccessRules.of(() -> Tokens.parse(List.of()), null, true, false),
-                Role.NONE,
-                Role.NONE);
-    }
-
-    private static void assertRoles(AccessRules rules, Role local, Role remote) {
-        assertThat(rules.caller(null, true).role()).isEqualTo(local);
-        assertThat(rules.caller(null, false).role()).isEqualTo(remote);
+        assertThat(AccessRules.defaultRole(false, false, false)).isEqualTo(Role.ADMIN);
+        assertThat(AccessRules.defaultRole(false, false, true)).isEqualTo(Role.NONE);
+        assertThat(AccessRules.defaultRole(false, true, true)).isEqualTo(Role.ADMIN);
+        assertThat(AccessRules.defaultRole(true, true, false)).isEqualTo(Role.NONE);
     }
 
     @Test
     void givenAlmostTheToken_whenCalling_thenNotEvenTheAnonymousRoleIsGiven() {
-        var rules = AccessRules.of(() -> Tokens.parse(FILE), Role.VIEWER, false, false);
+        var rules = new AccessRules(() -> Tokens.parse(FILE), "", Role.VIEWER);
 
-        assertThat(rules.caller(TOKEN, false)).isEqualTo(new Caller("bob", Role.OPERATOR));
+        assertThat(rules.caller(null).role()).isEqualTo(Role.VIEWER);
+        assertThat(rules.ownToken()).isEmpty();
+        assertThat(rules.caller(TOKEN)).isEqualTo(new Caller("bob", Role.OPERATOR));
         assertThat(List.of("", "planted-012345678", TOKEN + "0", "bob"))
-                .allMatch(wrong -> rules.caller(wrong, true).role() == Role.NONE);
+                .allMatch(wrong -> rules.caller(wrong).role() == Role.NONE);
     }
 
     @Test

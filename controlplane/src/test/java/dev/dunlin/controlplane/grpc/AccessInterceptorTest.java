@@ -9,8 +9,9 @@ import dev.dunlin.controlplane.ControlPlane;
 import dev.dunlin.controlplane.Options;
 import dev.dunlin.controlplane.access.AccessRules;
 import dev.dunlin.controlplane.access.Role;
-import dev.dunlin.controlplane.v1.CheckServiceGrpc;
-import dev.dunlin.controlplane.v1.RunCheckRequest;
+import dev.dunlin.controlplane.v1.AccessServiceGrpc;
+import dev.dunlin.controlplane.v1.ProveTokenRequest;
+import dev.dunlin.controlplane.v1.ProveTokenResponse;
 import dev.dunlin.testkit.Words;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -22,8 +23,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.inprocess.InProcessChannelBuilder;
-import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
@@ -87,8 +86,14 @@ class AccessInterceptorTest {
                 // It only tells callers their own role.
                 String session = "dunlin.controlplane.v1.ConsoleService/GetSession";
                 assertThat(call(channel, session)).isEqualTo(Status.Code.OK);
+                // It says nothing about tokens that the control plane was given.
+                String proof = "dunlin.controlplane.v1.AccessService/ProveToken";
+                assertThat(
+                                AccessServiceGrpc.newBlockingStub(channel)
+                                        .proveToken(ProveTokenRequest.getDefaultInstance()))
+                        .isEqualTo(ProveTokenResponse.getDefaultInstance());
                 assertThat(methods())
-                        .filteredOn(method -> !method.equals(session))
+                        .filteredOn(method -> !method.equals(session) && !method.equals(proof))
                         .hasSizeGreaterThan(16)
                         .allSatisfy(method -> assertGuarded(channel, method));
             } finally {
@@ -162,27 +167,6 @@ class AccessInterceptorTest {
         assertThatThrownBy(
                         () -> new AccessInterceptor(AccessRules.OPEN, _ -> {}).guard(() -> service))
                 .hasMessage("New/Call has no role");
-    }
-
-    @Test
-    void givenTheNodesPasswordButNoTokens_whenACallerIsNotOnLoopback_thenItIsRefused()
-            throws Exception {
-        var gate = new AccessInterceptor(AccessRules.of(null, null, false, true), _ -> {});
-        var server =
-                InProcessServerBuilder.forName("gate")
-                        .addService(gate.guard(new CheckServiceGrpc.CheckServiceImplBase() {}))
-                        .build()
-                        .start();
-        var channel = InProcessChannelBuilder.forName("gate").build();
-        try {
-            assertThatThrownBy(() ->
-                            CheckServiceGrpc.newBlockingStub(as(Role.ADMIN, channel))
-                                    .run(RunCheckRequest.getDefaultInstance()))
-                    .hasMessageContainingAll("UNAUTHENTICATED", "only its own machine");
-        } finally {
-            channel.shutdownNow();
-            server.shutdownNow();
-        }
     }
 
     /// {@return the full name of every call in the API's files}

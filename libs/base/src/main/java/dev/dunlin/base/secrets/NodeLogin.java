@@ -30,8 +30,11 @@ public record NodeLogin(
     }
 
     /// {@return whether it gives access that an unauthenticated client does not have}
-    public boolean hasSecret() {
-        return !password.isEmpty() || passwordFile != null || (tls != null && tls.key() != null);
+    public boolean givesAccess() {
+        return !user.isEmpty()
+                || !password.isEmpty()
+                || passwordFile != null
+                || (tls != null && tls.key() != null);
     }
 
     /// {@return the passwords as they are now}
