@@ -207,7 +207,7 @@ final class StaleSlotCopy implements Closeable {
                         sink,
                         () ->
                                 notices.repeated(
-                                        "warning: a stream of more than 64 MiB, or of more than one request of the standby, is copied without the pending entries whose messages were deleted"));
+                                        "warning: a stream of more than 64 MiB, or of more than one request of the standby, is copied without the pending entries whose ids XSETID has left above its last id"));
         try (RdbReader reader = open()) {
             for (RdbRecord record = reader.next();
                     !(record instanceof RdbRecord.End);

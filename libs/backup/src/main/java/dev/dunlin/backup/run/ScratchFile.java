@@ -31,6 +31,16 @@ public final class ScratchFile implements Closeable {
         }
     }
 
+    /// {@return one in `$TMPDIR`, or else in Java's directory for temporary files}
+    public static ScratchFile inTemporaryDirectory() throws IOException {
+        String named = System.getenv("TMPDIR");
+        return new ScratchFile(
+                Path.of(
+                        named == null || named.isEmpty()
+                                ? System.getProperty("java.io.tmpdir")
+                                : named));
+    }
+
     private static BackupException unwritable(Path folder, IOException cause) {
         return new BackupException(
                 BackupException.Kind.FAILED,

@@ -7,6 +7,7 @@ import dev.dunlin.formats.memory.Blob;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -26,11 +27,24 @@ public final class ValueCommands {
         void accept(List<Blob> command) throws IOException;
     }
 
+    /// Gives the parts of a stream.
+    @FunctionalInterface
+    public interface Parts {
+        /// {@return null after the last one}
+        @Nullable StreamPart next() throws IOException;
+    }
+
     private final Sink sink;
 
     // Used for the stream that is being written.
     private final Deliveries deliveries = new Deliveries();
-    private boolean streamHasEntries;
+    private @Nullable String firstEntry;
+    private @Nullable StreamPlaceholders placeholders;
+    private long placeholderCount;
+
+    /// What the target counts as added, including the placeholders.
+    private long entriesAdded;
+
     private StreamPart.@Nullable Facts streamFacts;
     private boolean inexact;
     private boolean streamHasPending;
@@ -120,23 +134,65 @@ public final class ValueCommands {
     }
 
     /// @param taken parts that the caller has already read from `parts`
-    /// @return whether it may have pending entries or idempotent ids of entries that were deleted or trimmed, which no command can create
+    /// @return whether it may have pending entries or idempotent ids of entries that were deleted or trimmed, which only placeholders create
     public boolean stream(byte[] key, List<StreamPart> taken, RdbValue.StreamParts parts)
             throws IOException {
-        streamHasEntries = false;
+        Iterator<StreamPart> first = taken.iterator();
+        return stream(key, () -> first.hasNext() ? first.next() : parts.next(), null);
+    }
+
+    /// @param ofParts has got the same parts before; null to add no placeholders
+    /// @return whether it may have pending entries or idempotent ids that were not created
+    public boolean stream(byte[] key, Parts parts, @Nullable StreamPlaceholders ofParts)
+            throws IOException {
+        firstEntry = null;
+        placeholders = ofParts;
+        placeholderCount = 0;
         inexact = false;
         streamHasPending = false;
         try {
-            for (StreamPart part : taken) {
-                part(key, part);
-            }
             for (StreamPart part = parts.next(); part != null; part = parts.next()) {
                 part(key, part);
             }
+            if (ofParts != null && placeholderCount > 0) {
+                removePlaceholders(key, ofParts);
+            }
         } finally {
             deliveries.clear();
+            placeholders = null;
         }
         return inexact;
+    }
+
+    /// @param exists whether an entry has this id
+    private void addPlaceholdersUpTo(byte[] key, long ms, long seq, boolean exists)
+            throws IOException {
+        StreamPlaceholders all = placeholders;
+        if (all == null) {
+            return;
+        }
+        all.takeUpTo(
+                ms,
+                seq,
+                exists,
+                (missingMs, missingSeq) -> {
+                    placeholderCount++;
+                    command("XADD", key, id(missingMs, missingSeq), "", "");
+                    if (firstEntry != null) {
+                        all.addBetweenEntries(missingMs, missingSeq);
+                    }
+                });
+    }
+
+    /// XTRIM removes those before the first entry, because XDEL would raise the highest deleted id.
+    private void removePlaceholders(byte[] key, StreamPlaceholders all) throws IOException {
+        all.forEachBetweenEntries((ms, seq) -> command("XDEL", key, id(ms, seq)));
+        command(
+                "XTRIM",
+                key,
+                firstEntry == null ? List.of("MAXLEN", 0) : List.of("MINID", firstEntry));
+        StreamPart.Facts facts = Objects.requireNonNull(streamFacts);
+        setIds(key, facts, facts.complete() ? facts.entriesAdded() : facts.length());
     }
 
     /// {@return whether the last stream had pending entries}
@@ -150,13 +206,18 @@ public final class ValueCommands {
                     StreamEntries.each(
                             node,
                             (ms, seq, words) -> {
-                                streamHasEntries = true;
-                                command("XADD", key, id(ms, seq), words);
+                                addPlaceholdersUpTo(key, ms, seq, true);
+                                String id = id(ms, seq);
+                                firstEntry = Objects.requireNonNullElse(firstEntry, id);
+                                command("XADD", key, id, words);
                             });
             case StreamPart.Facts facts -> facts(key, facts);
             case StreamPart.Group group -> group(key, group);
             case StreamPart.Pending pending -> {
-                inexact |= mayBeDeleted(pending.ids()[0], pending.ids()[1]);
+                long[] ids = pending.ids();
+                inexact |=
+                        mayBeMissing(ids[0], ids[1])
+                                || mayBeMissing(ids[ids.length - 2], ids[ids.length - 1]);
                 streamHasPending = true;
                 deliveries.add(pending);
             }
@@ -177,7 +238,7 @@ public final class ValueCommands {
             }
             case StreamPart.IdempotentId(byte[] producer, byte[] id, long ms, long seq) -> {
                 // XIDMPRECORD fails for an entry that is gone.
-                if (mayBeDeleted(ms, seq)) {
+                if (mayBeMissing(ms, seq)) {
                     inexact = true;
                 } else {
                     command("XIDMPRECORD", key, producer, id, id(ms, seq));
@@ -189,31 +250,41 @@ public final class ValueCommands {
 
     private void facts(byte[] key, StreamPart.Facts facts) throws IOException {
         streamFacts = facts;
-        if (!streamHasEntries) {
+        addPlaceholdersUpTo(key, facts.lastMs(), facts.lastSeq(), false);
+        if (firstEntry == null && placeholderCount == 0) {
             // To create a stream without entries, add one that is trimmed at once.
             command("XADD", key, "MAXLEN", 0, "0-1", "x", "y");
         }
-        String last = id(facts.lastMs(), facts.lastSeq());
+        // XSETID refuses a count below the length.
+        entriesAdded =
+                placeholderCount == 0
+                        ? facts.entriesAdded()
+                        : Math.max(facts.entriesAdded(), facts.length() + placeholderCount);
         if (facts.complete()) {
-            // XSETID of Redis 7.0 can set the last id below the highest deleted one.
-            boolean above =
-                    compare(
-                                    facts.maxDeletedMs(),
-                                    facts.maxDeletedSeq(),
-                                    facts.lastMs(),
-                                    facts.lastSeq())
-                            > 0;
-            command(
-                    "XSETID",
-                    key,
-                    last,
-                    "ENTRIESADDED",
-                    facts.entriesAdded(),
-                    "MAXDELETEDID",
-                    above ? last : id(facts.maxDeletedMs(), facts.maxDeletedSeq()));
+            setIds(key, facts, entriesAdded);
         } else {
-            command("XSETID", key, last);
+            command("XSETID", key, id(facts.lastMs(), facts.lastSeq()));
         }
+    }
+
+    private void setIds(byte[] key, StreamPart.Facts facts, long added) throws IOException {
+        String last = id(facts.lastMs(), facts.lastSeq());
+        // XSETID of Redis 7.0 can set the last id below the highest deleted one.
+        boolean above =
+                compare(
+                                facts.maxDeletedMs(),
+                                facts.maxDeletedSeq(),
+                                facts.lastMs(),
+                                facts.lastSeq())
+                        > 0;
+        command(
+                "XSETID",
+                key,
+                last,
+                "ENTRIESADDED",
+                added,
+                "MAXDELETEDID",
+                above ? last : id(facts.maxDeletedMs(), facts.maxDeletedSeq()));
     }
 
     private void group(byte[] key, StreamPart.Group group) throws IOException {
@@ -226,18 +297,23 @@ public final class ValueCommands {
         StreamPart.Facts facts = Objects.requireNonNull(streamFacts);
         String last = id(facts.lastMs(), facts.lastSeq());
         // XGROUP limits the count to that of the stream, although a read can exceed that.
-        boolean ahead = group.entriesRead() > facts.entriesAdded();
+        boolean ahead = group.entriesRead() > entriesAdded;
         if (ahead) {
             command("XSETID", key, last, "ENTRIESADDED", group.entriesRead());
         }
         command("XGROUP", "CREATE", key, group.name(), id, "ENTRIESREAD", group.entriesRead());
         if (ahead) {
-            command("XSETID", key, last, "ENTRIESADDED", facts.entriesAdded());
+            command("XSETID", key, last, "ENTRIESADDED", entriesAdded);
         }
     }
 
-    private boolean mayBeDeleted(long ms, long seq) {
+    /// {@return whether the target may have no entry with this id}
+    private boolean mayBeMissing(long ms, long seq) {
         StreamPart.Facts facts = Objects.requireNonNull(streamFacts);
+        if (placeholders != null) {
+            // XSETID can lower the last id below that of a deleted entry.
+            return (ms == 0 && seq == 0) || compare(ms, seq, facts.lastMs(), facts.lastSeq()) > 0;
+        }
         return !facts.complete()
                 || facts.length() == 0
                 || compare(ms, seq, facts.firstMs(), facts.firstSeq()) < 0

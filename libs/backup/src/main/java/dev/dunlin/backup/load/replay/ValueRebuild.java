@@ -13,6 +13,7 @@ import dev.dunlin.formats.rdb.RdbRecord;
 import dev.dunlin.formats.rdb.RdbType;
 import dev.dunlin.formats.rdb.RdbValue;
 import dev.dunlin.formats.rdb.StreamPart;
+import dev.dunlin.formats.rdb.StreamPlaceholders;
 import dev.dunlin.formats.rdb.ValueCommands;
 import dev.dunlin.formats.rdb.VectorElements;
 import dev.dunlin.formats.replication.RequestLimit;
@@ -56,9 +57,8 @@ public final class ValueRebuild {
     private byte[] sourceKey = {};
 
     /// @param source the name of the file, for errors
-    /// @param wholeStreamBytesMax up to this size a stream is sent with RESTORE, if the target allows that. It also keeps pending
-    ///     deliveries of deleted entries
-    /// @param onInexact called for each stream that may have lost some
+    /// @param wholeStreamBytesMax up to this size a stream is sent with RESTORE, if the target allows that
+    /// @param onInexact called for each stream with pending entries or idempotent ids that no command can create
     public ValueRebuild(
             ValueCommands.Sink sink,
             String source,
@@ -180,8 +180,26 @@ public final class ValueRebuild {
             bytes += part.bytes();
         }
         reader.dropPayload();
-        if (commands.stream(key, taken, parts)) {
-            onInexact.run();
+        rebuild(key, taken, parts);
+    }
+
+    /// @param taken parts that were already read from `parts`
+    private void rebuild(byte[] key, List<StreamPart> taken, RdbValue.StreamParts parts)
+            throws IOException {
+        var placeholders = new StreamPlaceholders();
+        try (var spool = new StreamSpool()) {
+            for (StreamPart part : taken) {
+                placeholders.note(part);
+                spool.add(part);
+            }
+            taken.clear();
+            for (StreamPart part = parts.next(); part != null; part = parts.next()) {
+                placeholders.note(part);
+                spool.add(part);
+            }
+            if (commands.stream(key, spool.read(), placeholders)) {
+                onInexact.run();
+            }
         }
     }
 
