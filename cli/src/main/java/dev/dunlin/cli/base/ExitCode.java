@@ -10,7 +10,7 @@ public enum ExitCode {
     NOT_FOUND(3),
     /// The cluster is not in a state for this, or has changed since the plan was made.
     PRECONDITION(4),
-    /// The check found errors, a backup or file is damaged, or two copies differ.
+    /// The check found errors, a backup or file is damaged, a copy is inexact, or two copies differ.
     FINDINGS(5),
     /// Waiting took too long; the workflow goes on. Or a comparison is undecided.
     TIMED_OUT(6),

@@ -12,6 +12,8 @@ import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.archive.ArchiveIndex;
 import dev.dunlin.backup.archive.ArchiveLog;
 import dev.dunlin.backup.archive.ArchiveSurvey;
+import dev.dunlin.backup.load.model.CopyVerdict;
+import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.store.Store;
@@ -24,6 +26,7 @@ import dev.dunlin.cli.command.options.EncryptionOptions;
 import dev.dunlin.cli.command.options.PlaceOptions;
 import dev.dunlin.cli.command.options.RetentionOptions;
 import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.command.transfer.AcceptOptions;
 import dev.dunlin.cli.command.transfer.DataOptions;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.data.Results;
@@ -31,6 +34,7 @@ import dev.dunlin.cli.data.RetentionView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,17 +50,19 @@ import picocli.CommandLine.Option;
             "",
             "The nodes' user needs:",
             "  +ping +info +cluster|nodes +cluster|info +replconf +psync",
-            "To include settings and users, it also needs +storedconfig|get +acl|list",
-            "+config|get. Without these, the backup warns and contains only the data. A",
-            "partial backup of a standby also needs +changefeed|state.",
+            "For settings and users, it also needs +storedconfig|get +acl|list +config|get.",
+            "Without these, --accept settings saves only the data. A partial backup of a",
+            "standby also needs +changefeed|state.",
             "",
             "In S3, it needs s3:ListBucket, s3:GetObject and s3:PutObject. Retention and",
             "cleanup also need s3:DeleteObject, s3:ListBucketMultipartUploads and",
             "s3:AbortMultipartUpload. --s3-kms-key-id needs kms:GenerateDataKey and",
             "kms:Decrypt.",
             "",
-            "Exit status: 3 if the backup or the bucket does not exist; 4 if nodes stay down",
-            "or slots keep migrating for longer than --wait; 5 if --verify finds damage.",
+            "Exit status: 0 only if the backup is whole and exact, but for what you --accept;",
+            "3 if the backup or the bucket does not exist; 4 if nodes stay down or slots",
+            "keep migrating for longer than --wait, or the user lacks rights for settings;",
+            "5 if --verify finds damage, or the new backup is inexact. Then none is deleted.",
             "",
             "Examples:",
             "  clusterctl backup backups --keep 7   a new one, and at most six older ones",
@@ -88,8 +94,10 @@ final class BackupCommand implements Callable<Integer> {
     @Option(
             names = "--partial",
             description =
-                    "If the cluster is down, save the shards whose primaries answer. Such a backup is marked as partial, and replaces no other.")
+                    "If the cluster is down, save the shards whose primaries answer. Such a backup is marked as partial, and replaces no other. Same as --accept missing-slots.")
     boolean partial;
+
+    @Mixin AcceptOptions accept = new AcceptOptions();
 
     @Option(
             names = "--list",
@@ -112,6 +120,7 @@ final class BackupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        partial |= accept.kinds().contains(OmissionKind.MISSING_SLOTS);
         boolean prunes = keep.retention().isPresent();
         if (Stream.of(list, verify, release != null, prunes).filter(given -> given).count() > 1) {
             throw CliException.usage(
@@ -193,6 +202,10 @@ final class BackupCommand implements Callable<Integer> {
     }
 
     private Results.Result make(DataRun run) throws IOException {
+        Set<OmissionKind> accepted = accept.kinds();
+        if (partial) {
+            accepted.add(OmissionKind.MISSING_SLOTS);
+        }
         Store store;
         Backup.Made made;
         try {
@@ -201,14 +214,16 @@ final class BackupCommand implements Callable<Integer> {
             if (keep.retention().isPresent()) {
                 requireNoArchive(store);
             }
-            made = Backup.take(cluster.servers(session, run), store, partial, run.progress());
+            made = Backup.take(cluster.servers(session, run), store, accepted, run.progress());
         } catch (IOException e) {
             throw reported(e, run);
         }
         if (!made.stored().isNamedPartial()) {
             report(run).made(store.address(""), made);
         }
-        run.stateNow(() -> made.stored().address() + " is complete, but older backups are left");
+        var verdict = new CopyVerdict(made.omissions(), accepted);
+        run.conclude(verdict);
+        run.stateNow(() -> made.stored().address() + " is written, and older backups are left");
         List<Advice> warnings = new ArrayList<>();
         warnings.addAll(
                 warn(
@@ -218,7 +233,8 @@ final class BackupCommand implements Callable<Integer> {
         NodeIncidents incidents = NodeIncidents.read(cluster.servers(session, run));
         warnings.addAll(warn(run, incidents.warnings()));
         Retention retention = keep.retention().orElse(null);
-        if (retention == null) {
+        // An inexact backup must not replace an exact one.
+        if (retention == null || !verdict.passes()) {
             return Results.made(made, List.of(), warnings, run.seconds());
         }
         RetentionPlan plan =

@@ -54,10 +54,10 @@ import picocli.CommandLine.Parameters;
             "import warns and continues. Redis before 7.2 does not know the last one.",
             "The target's user needs the same rights as for restore.",
             "",
-            "Exit status: 4 if the target has keys or too little memory, or if clients still",
-            "write to the source when --follow ends; 5 if a file is damaged. A --scan",
-            "without --follow exits with 0 even if the source was written to, so read its",
-            "verdict (.status.verdict with -o json): exact, inexact or unknown.",
+            "Exit status: 0 only if the copy is whole and exact, but for what you --accept;",
+            "4 if the target has keys or too little memory, or an omission is known before",
+            "the copy; 5 if a file is damaged, or the copy is inexact, for example because",
+            "clients have written to the source during --scan, or when --follow ends.",
             "",
             "Examples:",
             "  clusterctl import --check --from 10.0.0.9:6379",
@@ -197,14 +197,11 @@ final class ImportCommand implements Callable<Integer> {
         }
         Servers from = source.address == null ? null : sourceServers(run);
         Preview preview = target.preview(describe(from, run), session, cluster, run);
+        LoadCounts tally =
+                from != null ? fromServer(from, load, preview, run) : load.run(open(run), preview);
+        run.conclude(load.verdict(tally));
         return preview.addTo(
-                from != null
-                        ? fromServer(from, load, preview, run)
-                        : loaded(load.run(open(run), preview), run));
-    }
-
-    private Results.Result loaded(LoadCounts tally, DataRun run) {
-        return Results.loaded("Import", sources(), target.dryRun, tally, run.seconds());
+                Results.loaded("Import", sources(), target.dryRun, tally, run.seconds()));
     }
 
     private LoadSource describe(@Nullable Servers from, DataRun run) throws IOException {
@@ -242,17 +239,16 @@ final class ImportCommand implements Callable<Integer> {
                 .requiring(source.name.names(source.login));
     }
 
-    private Results.Result fromServer(Servers from, Load load, Preview preview, DataRun run)
+    private LoadCounts fromServer(Servers from, Load load, Preview preview, DataRun run)
             throws IOException {
         var live =
                 new LiveImport(
                         from, load, preview, session.environment().scratch(), run.progress());
         boolean follows = source.follows() && !target.dryRun;
         if (source.scan) {
-            LiveImport.Scanned scan = follows ? live.scanAndFollow(cutover(run)) : live.scan();
-            return Results.withVerdict(loaded(scan.counts(), run), scan.verdict());
+            return follows ? live.scanAndFollow(cutover(run)) : live.scan();
         }
-        return loaded(follows ? live.follow(cutover(run)) : live.copy(), run);
+        return follows ? live.follow(cutover(run)) : live.copy();
     }
 
     private Cutover cutover(DataRun run) {

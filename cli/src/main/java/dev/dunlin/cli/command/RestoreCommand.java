@@ -6,12 +6,15 @@ import static dev.dunlin.base.advice.Advice.clusterctl;
 import dev.dunlin.backup.Catalog;
 import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.backup.StoredBackup;
+import dev.dunlin.backup.archive.ArchiveLog;
 import dev.dunlin.backup.archive.PointInTime;
 import dev.dunlin.backup.archive.RestoreTime;
 import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.model.ChosenSlots;
+import dev.dunlin.backup.load.model.CopyVerdict;
 import dev.dunlin.backup.load.model.KeyPattern;
 import dev.dunlin.backup.load.model.LoadCounts;
+import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.base.advice.Advice;
@@ -34,7 +37,6 @@ import dev.dunlin.cli.output.Words;
 import dev.dunlin.controlplane.v1.Plan;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -54,13 +56,15 @@ import picocli.CommandLine.Option;
             "Slots that are replaced answer LOADING until they are complete. With --merge,",
             "clients keep working. They never see an archive's log being replayed.",
             "",
-            "Exit status: 4 when the target has keys or too little memory, or the archive",
-            "lacks the time; 5 when the backup or the archive is damaged.",
+            "Exit status: 0 only if the copy is whole and exact, but for what you --accept;",
+            "4 if the target has keys or too little memory, the archive lacks the time, or",
+            "an omission is known before the copy; 5 if the backup or the archive is",
+            "damaged, or the copy is inexact.",
             "",
             "Without a terminal, --flush and --slots need --yes if they would delete keys",
             "(exit 10). With -o json, .preview contains the counts of the preview.",
             "",
-            "Without --to-time, it restores only the newest base backup of an archive.",
+            "An archive needs --to-time, or the name of a base backup as PLACE/NAME.",
             "",
             "The nodes' user needs ~* +@all -@admin. It also needs +cluster|durability",
             "+changefeed|apply to record the load, to hold slots and to replay a log in",
@@ -159,6 +163,9 @@ final class RestoreCommand implements Callable<Integer> {
                         onlyMissing,
                         run);
         Store store = place.store(session.environment(), run);
+        if (time == null && !configuration.only) {
+            requireNoArchive(store, run);
+        }
         if (time != null && !configuration.only) {
             // Before the log is fetched, which may take long.
             load.requireTarget();
@@ -172,9 +179,7 @@ final class RestoreCommand implements Callable<Integer> {
             backup.otherClusterWarning(ClusterTag.of(cluster.servers(session, run)))
                     .ifPresent(warning -> run.progress().note("warning: " + warning));
         }
-        if (point == null && !configuration.only) {
-            noteNewerLog(store, backup, run);
-        }
+
         String missing = configuration.only ? "" : chosen.among(backup.missingSlots());
 
         if (slots != null && !missing.isEmpty()) {
@@ -187,10 +192,7 @@ final class RestoreCommand implements Callable<Integer> {
                             " shows all"));
         }
         if (!missing.isEmpty()) {
-            run.progress()
-                    .note(
-                            "warning: this backup is partial: it has no keys of the slots "
-                                    + missing);
+            load.omit(OmissionKind.MISSING_SLOTS, missing);
         }
         if (point == null) {
             new Catalog(store)
@@ -232,30 +234,28 @@ final class RestoreCommand implements Callable<Integer> {
                 : PointInTime.open(store, instant, undo, scratch, run.open(), run.progress());
     }
 
-    private static void noteNewerLog(Store store, StoredBackup backup, DataRun run)
-            throws IOException {
-        Instant latest;
-        try {
-            latest = PointInTime.latest(store, run.progress()).orElse(Instant.EPOCH);
-        } catch (BackupException e) {
-            run.progress()
-                    .note(
-                            "warning: the backup is restored without the log, which cannot be read: "
-                                    + e.getMessage());
+    /// No time is safe as a default: a base backup lacks the later writes, and the latest time includes the mistake that is to be undone.
+    private static void requireNoArchive(Store store, DataRun run) throws IOException {
+        if (new ArchiveLog(store).newest() < 0) {
             return;
         }
-        backup.time()
-                .filter(latest::isAfter)
-                .ifPresent(made ->
-                        run.progress()
-                                .note(
-                                        "warning: this restores only a base backup. The archive's log goes "
-                                                + Words.duration(
-                                                        Duration.between(made, latest).toMillis()
-                                                                / 1000.0)
-                                                + " further, to "
-                                                + latest
-                                                + "; --to-time latest restores that too"));
+        String latest;
+        try {
+            latest =
+                    PointInTime.latest(store, run.progress())
+                            .map(time -> "its log ends at " + time)
+                            .orElse("it can restore no time yet");
+        } catch (BackupException e) {
+            latest = "its log cannot be read: " + e.getMessage();
+        }
+        throw new BackupException(
+                BackupException.Kind.PRECONDITION,
+                store.address("") + " is an archive, so you must choose a time; " + latest,
+                Advice.of(
+                        "--to-time TIME restores the data as it was before a mistake; --to-time latest restores all archived writes, including any mistake;"
+                                + " PLACE/NAME restores one backup without the log; ",
+                        clusterctl("backup PLACE --list"),
+                        " shows the times and the names"));
     }
 
     /// @param point null to restore the backup alone
@@ -275,7 +275,11 @@ final class RestoreCommand implements Callable<Integer> {
                         point == null ? List.of() : List.of(point),
                         node.staging(session.environment(), replay.memoryMb, run),
                         preview);
-        if (load.takesWholeSlots() && (point == null || !point.undoesWrites())) {
+        CopyVerdict verdict = load.verdict(tally);
+        run.conclude(verdict);
+        if (verdict.passes()
+                && load.takesWholeSlots()
+                && (point == null || !point.undoesWrites())) {
             source.reportLoaded(
                     cluster.servers(session, run),
                     load.slotsOf(backup.slots()),

@@ -3,6 +3,7 @@ package dev.dunlin.cli.command;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
+import dev.dunlin.backup.load.model.CopyVerdict;
 import dev.dunlin.backup.load.model.KeyChanges;
 import dev.dunlin.backup.load.model.LoadCounts;
 import dev.dunlin.backup.load.model.LoadOptions;
@@ -16,6 +17,7 @@ import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.options.NodeOptions;
 import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.command.transfer.AcceptOptions;
 import dev.dunlin.cli.command.transfer.DataOptions;
 import dev.dunlin.cli.command.transfer.KeyPatterns;
 import dev.dunlin.cli.data.DataRun;
@@ -54,7 +56,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "merge brings back keys that were deleted on purpose since the copy was made, so",
-            "try it with --dry-run, and choose keys with --match.",
+            "try it with --dry-run, and choose keys with --match. Like restore, it exits with",
+            "4 if an omission is known before, and with 5 if its copy is inexact.",
             "",
             "For list, the nodes' user needs +info +cluster|nodes +cluster|info. merge and",
             "delete also need +setaside, and merge needs the rights of restore.",
@@ -133,6 +136,8 @@ final class SetAsideCommand implements Callable<Integer> {
             description = "Do not ask for confirmation.")
     boolean yes;
 
+    @Mixin AcceptOptions accept = new AcceptOptions();
+
     @Mixin NodeOptions node = new NodeOptions();
 
     @Mixin DataOptions cluster = new DataOptions();
@@ -143,13 +148,13 @@ final class SetAsideCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        boolean choosesKeys = match != null || replace;
+        boolean choosesKeys = match != null || replace || !accept.kinds().isEmpty();
         require(
                 verb == Verb.merge || !(choosesKeys || fetchTo != null || file != null),
-                "only merge takes --match, --replace, --to and --file");
+                "only merge takes --match, --replace, --accept, --to and --file");
         require(
                 fetchTo == null || !(choosesKeys || file != null),
-                "--to fetches a whole copy, so it takes no --match, --replace or --file");
+                "--to fetches a whole copy, so it takes no --match, --replace, --accept or --file");
         require(verb != Verb.list || name == null, "list takes no copy");
         require(
                 verb != Verb.merge || (holder == null) != (file == null),
@@ -249,7 +254,7 @@ final class SetAsideCommand implements Callable<Integer> {
         source.warnOfEarlierMerge(copy);
         LoadSource described = describe(source, copy);
         Merged merged = merge(servers, fetched, described, run);
-        boolean whole = match == null || match.equals("*");
+        boolean whole = merged.passes && (match == null || match.equals("*"));
         if (!dryRun) {
             source.noteMerge(copy, whole);
         }
@@ -282,7 +287,7 @@ final class SetAsideCommand implements Callable<Integer> {
                 run);
     }
 
-    private record Merged(LoadCounts counts, Results.Result result) {}
+    private record Merged(LoadCounts counts, boolean passes, Results.Result result) {}
 
     private Merged merge(Servers servers, Path files, LoadSource source, DataRun run)
             throws IOException {
@@ -291,6 +296,7 @@ final class SetAsideCommand implements Callable<Integer> {
                 LoadOptions.ofAll(
                                 replace ? LoadOptions.Existing.MERGE : LoadOptions.Existing.KEEP,
                                 skipMemoryCheck)
+                        .accepting(accept.kinds())
                         .withKeys(KeyPatterns.parse(Objects.requireNonNullElse(match, "*")));
         var merge =
                 new CopyMerge(
@@ -306,8 +312,12 @@ final class SetAsideCommand implements Callable<Integer> {
                         : "no key was written");
         Preview preview = preview(source, servers, run);
         LoadCounts counts = merge.run(preview);
+        CopyVerdict verdict = merge.verdict(counts);
+        run.conclude(verdict);
         return new Merged(
-                counts, preview.addTo(SetAsideResults.merged(source.name(), counts, dryRun)));
+                counts,
+                verdict.passes(),
+                preview.addTo(SetAsideResults.merged(source.name(), counts, dryRun)));
     }
 
     private void confirm(String action, DataRun run) {

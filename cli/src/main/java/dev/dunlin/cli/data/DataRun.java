@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.data;
 
+import dev.dunlin.backup.load.model.CopyVerdict;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
@@ -20,6 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// One run of a command that talks to the nodes itself, such as `backup` or `standby`, from its progress line to its exit status.
 ///
@@ -44,6 +46,7 @@ public final class DataRun {
     private final CompletableFuture<ExitCode> ended = new CompletableFuture<>();
     private Supplier<?> stateNow = () -> "nothing was changed";
     private volatile BooleanSupplier finish = () -> false;
+    private @Nullable CopyVerdict verdict;
     private volatile boolean asking;
     private volatile boolean interrupted;
 
@@ -86,6 +89,11 @@ public final class DataRun {
         stateNow = () -> text;
     }
 
+    /// Sets the verdict on the copy that the work has made, which decides the exit status and becomes a part of the result.
+    public void conclude(CopyVerdict ofCopy) {
+        verdict = ofCopy;
+    }
+
     /// @param request asks the work to finish cleanly, and returns whether it can; if not, the work
     ///     is interrupted
     public void onSignal(BooleanSupplier request) {
@@ -111,6 +119,9 @@ public final class DataRun {
         ExitCode code = ExitCode.FAILED;
         try {
             Results.Result result = watched(work);
+            if (verdict != null) {
+                result = Results.withVerdict(result, verdict);
+            }
             terminal.out()
                     .print(
                             format == OutputFormat.TABLE
@@ -119,6 +130,20 @@ public final class DataRun {
                                             format,
                                             terminal.remedies().inDocument(result.document())));
             terminal.out().flush();
+            if (verdict != null && !verdict.passes()) {
+                throw new BackupException(
+                        BackupException.Kind.INEXACT,
+                        (verdict.grade() == CopyVerdict.Grade.UNKNOWN
+                                        ? "the copy may be inexact"
+                                        : "the copy is inexact")
+                                + ": it lacks "
+                                + verdict.missing(),
+                        "for an exact copy, "
+                                + verdict.remedies()
+                                + "; if this copy is good enough, use it, and add "
+                                + verdict.option()
+                                + " next time");
+            }
             code = ExitCode.OK;
         } catch (IOException e) {
             // Printed here, because after a signal the process ends as soon as the status is known.
@@ -212,7 +237,7 @@ public final class DataRun {
                     case USAGE -> ExitCode.USAGE;
                     case NOT_FOUND -> ExitCode.NOT_FOUND;
                     case PRECONDITION, UNSETTLED -> ExitCode.PRECONDITION;
-                    case DAMAGED -> ExitCode.FINDINGS;
+                    case DAMAGED, INEXACT -> ExitCode.FINDINGS;
                     case DENIED -> ExitCode.DENIED;
                 };
         return new CliException(code, known.what(), Advice.of(stateNow.get()), known.advice());

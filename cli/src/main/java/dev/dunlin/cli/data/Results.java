@@ -9,8 +9,8 @@ import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.archive.ArchiveIndex;
 import dev.dunlin.backup.archive.ArchiveSurvey;
 import dev.dunlin.backup.load.Load;
+import dev.dunlin.backup.load.model.CopyVerdict;
 import dev.dunlin.backup.load.model.LoadCounts;
-import dev.dunlin.backup.load.scan.Verdict;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.Table;
@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// What `backup`, `restore` and `import` print at their end.
 public final class Results {
@@ -41,6 +42,9 @@ public final class Results {
             return table.text();
         }
     }
+
+    private static final String KEEP_TARGET =
+            "if clients have switched to it, keep it, because only it has their writes";
 
     private Results() {}
 
@@ -229,22 +233,32 @@ public final class Results {
                                 expired,
                                 "skipped",
                                 skipped,
-                                "leftOut",
-                                tally.leftOut(),
                                 "seconds",
                                 seconds)));
         return new Result(text, document);
     }
 
-    /// {@return the result of a scan, whose status also says whether the copy is exact}
-    public static Result withVerdict(Result result, Verdict verdict) {
+    /// {@return the result of a copy, whose status also says whether that is exact}
+    static Result withVerdict(Result result, CopyVerdict verdict) {
         var status =
-                new TreeMap<Object, Object>(
+                new LinkedHashMap<Object, Object>(
                         (Map<?, ?>) Objects.requireNonNull(result.document().get("status")));
-        status.put("verdict", verdict.name().toLowerCase(Locale.ROOT));
+        status.put("verdict", verdict.grade().name().toLowerCase(Locale.ROOT));
+        status.put("leftOut", verdict.omissions().stream().map(CopyVerdict.Item::text).toList());
+        status.put(
+                "omissions",
+                verdict.omissions().stream()
+                        .map(item -> item.kind().toString())
+                        .distinct()
+                        .toList());
         var document = new LinkedHashMap<>(result.document());
         document.put("status", status);
-        return new Result(result.text(), document);
+        String accepted =
+                verdict.omissions().stream()
+                        .filter(item -> verdict.accepted().contains(item.kind()))
+                        .map(item -> "As accepted, the copy lacks " + item.text() + "\n")
+                        .collect(Collectors.joining());
+        return new Result(Advice.of(result.table(), accepted), document);
     }
 
     /// {@return the result of a restore of settings and users alone}
@@ -277,6 +291,9 @@ public final class Results {
     /// @param before that, as long as no data has been written
     public static Advice stateOf(Load load, String before) {
         String restart = load.merges() ? "it also has keys of its own" : "--flush starts over";
+        if (load.hasOfferedSwitch()) {
+            restart = KEEP_TARGET;
+        }
         return switch (load.state()) {
             case UNCHANGED -> Advice.of(before);
             case PARTIAL -> Advice.of("the target has a part of the data; " + restart);
@@ -301,7 +318,7 @@ public final class Results {
                     Advice.of(
                             "the target has all data that was read, but some keys do not expire until you run ",
                             clusterctl("import --release-times"));
-            case COMPLETE -> Advice.of("the target has all data that was read");
+            case COMPLETE -> Advice.of("the target has all data that was read; " + KEEP_TARGET);
         };
     }
 }

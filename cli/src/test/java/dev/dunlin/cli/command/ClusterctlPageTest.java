@@ -132,7 +132,7 @@ class ClusterctlPageTest {
             case NOT_FOUND -> "Something that you named does not exist, such as a node, workflow, backup, file or bucket.";
             case PRECONDITION -> "The cluster is not in the state that the command requires, or has changed since the plan was made. For example, nodes are down,"
                     + " a context leads to another cluster, the target of a restore already contains keys, or the backup is in a cold storage class such as Glacier.";
-            case FINDINGS -> "`check` has [findings](findings.md), a backup or file is damaged, `compare` has found a difference, or `import --check` an obstacle.";
+            case FINDINGS -> "`check` has [findings](findings.md), a backup or file is damaged, [a copy is inexact](backup-reference.md#what-was-not-copied), `compare` has found a difference, or `import --check` an obstacle.";
             case TIMED_OUT -> "`--timeout` has passed, or `compare` is undecided. With a control plane, the workflow continues.";
             case DENIED -> "A token, password or access key is wrong, has expired, or is missing a right.";
             case CANCELLED -> "The workflow was cancelled.";

@@ -379,8 +379,9 @@ class ArchiveTest {
                 "SET {a}session 1 EX 100000",
                 "INCR {b}count");
         archive.stop();
-        assertThat(target.clusterctl(0, "restore", place, "--dry-run"))
-                .contains("--to-time latest");
+        assertThat(target.clusterctl(4, "restore", place))
+                .contains(
+                        "--to-time TIME", "--to-time latest", "PLACE/NAME", "nothing was changed");
         target.clusterctl(0, "restore", place, "--to-time", "latest");
         assertThat(target.contents()).isEqualTo(source.contents());
         // As after an interrupted recovery of the slot of {a}. {d} is on the same node.

@@ -125,8 +125,9 @@ class BackupConfigurationTest {
     }
 
     @Test
-    void givenUsersWithMinimalRights_whenTheyBackUpAndRestore_thenBothWorkAndWarn()
-            throws IOException {
+    void
+            givenUsersWithMinimalRights_whenTheyBackUpAndRestore_thenOnlyTheMissingSettingsNeedConsent()
+                    throws IOException {
         cluster.clusterctl(0, "config", "set", "slowlog-max-len=99", "--yes");
         Path password = Files.writeString(temp.resolve("password"), "x");
         cluster.each(
@@ -135,10 +136,12 @@ class BackupConfigurationTest {
                                 .split(" ", -1));
         cluster.each("ACL", "SETUSER", "loader", "on", ">x", "~*", "+@all", "-@admin");
 
-        assertThat(
-                        cluster.clusterctl(
-                                0, "backup", place, "--user", "saver", "--password-file", password))
-                .contains("warning: the backup lacks the settings and users", "+storedconfig|get");
+        Object[] backup = {"backup", place, "--user", "saver", "--password-file", password};
+        assertThat(cluster.clusterctl(4, backup))
+                .contains("+storedconfig|get", "--accept settings", "no backup was made");
+        assertThat(cluster.clusterctl(2, backup, "--accept", "setings")).contains("settings, ");
+        assertThat(cluster.clusterctl(0, backup, "--accept", "settings"))
+                .contains("As accepted, the copy lacks settings and users");
         assertThat(cluster.clusterctl(0, "backup", place, "--list")).contains(" complete");
         assertThat(cluster.clusterctl(4, "restore", place, "--only-config"))
                 .contains("has no settings and users");

@@ -206,7 +206,15 @@ class BackupTest {
             node.each("CONFIG", "SET", "maxmemory-policy", "allkeys-lru");
             node.call("EVAL", fill, 1, "{k}", "b", 3000);
             backUp(node);
-            assertThat(node.clusterctl(0, "restore", place, "--flush", "--yes"))
+            assertThat(
+                            node.clusterctl(
+                                    0,
+                                    "restore",
+                                    place,
+                                    "--flush",
+                                    "--yes",
+                                    "--accept",
+                                    "target-evictions"))
                     .contains("will be a full cache");
             assertThat(Long.parseLong(node.each("DBSIZE").getFirst())).isGreaterThan(30_000);
 
@@ -250,8 +258,8 @@ class BackupTest {
         three.empty();
 
         for (TestServers target : List.of(three, five)) {
-            assertThat(target.clusterctl(0, "restore", place))
-                    .contains("lose pending entries whose messages were deleted or trimmed");
+            assertThat(target.clusterctl(0, "restore", place, "-o", "json"))
+                    .contains("\"verdict\" : \"exact\"");
 
             assertThat(target.contents()).containsAllEntriesOf(before);
             for (int i = 0; i < acknowledged; i++) {
@@ -262,7 +270,7 @@ class BackupTest {
             assertThat(target.run("HPEXPIRETIME HSET700 FIELDS 2 5 6"))
                     .isEqualTo("4000000000000\n-1");
             assertThat(target.run("XPENDING XADD3 g")).startsWith("3\n");
-            assertThat(target.run("XPENDING events g")).startsWith("2\n");
+            assertThat(target.run("XPENDING events g")).startsWith("3\n");
             assertThat(target.run("BF.EXISTS seen x")).isEqualTo("1");
             assertThat(target.run("VSIM vectors ELE v")).isEqualTo("v");
             target.each("SELECT", 1);
@@ -341,7 +349,7 @@ class BackupTest {
     }
 
     @Test
-    void givenALibraryThatDiffersBetweenShards_whenRestored_thenOnlyThatOneIsWarnedOf()
+    void givenALibraryThatDiffersBetweenShards_whenRestored_thenOnlyThatOneNeedsConsent()
             throws IOException {
         String library =
                 "#!lua name=%1$s\nredis.register_function('%1$s', function() return %2$d end)";
@@ -350,10 +358,19 @@ class BackupTest {
         three.at(1, "FUNCTION", "LOAD", "REPLACE", library.formatted("price", 2));
         backUp(three);
 
-        assertThat(five.clusterctl(0, "restore", place, "--dry-run"))
+        assertThat(five.clusterctl(4, "restore", place, "--dry-run"))
                 .containsOnlyOnce("function library")
                 .contains("library price differs between");
-        assertThat(five.clusterctl(0, "restore", place, "--dry-run", "-o", "json"))
+        assertThat(
+                        five.clusterctl(
+                                0,
+                                "restore",
+                                place,
+                                "--dry-run",
+                                "--accept",
+                                "library-versions",
+                                "-o",
+                                "json"))
                 .contains("all but one version of function libraries: price");
     }
 

@@ -110,7 +110,7 @@ class ImportCheckTest {
     }
 
     @Test
-    void givenASearchIndex_whenImported_thenThatIsSaidButNotForAnUnusedModule() throws Exception {
+    void givenASearchIndex_whenImported_thenItNeedsConsentUnlikeAnUnusedModule() throws Exception {
         TestServers target = open.add(TestServers.ofRedis(temp, 1));
 
         assertThat(
@@ -119,12 +119,11 @@ class ImportCheckTest {
                                 "import",
                                 file("unused.rdb", "REDIS0012" + SEARCH + "\2\0\0" + END)))
                 .doesNotContain("warning");
-        assertThat(
-                        target.clusterctl(
-                                0,
-                                "import",
-                                file("used.rdb", "REDIS0012" + SEARCH + "\2\1\5\3idx\0" + END)))
-                .contains("warning: this leaves out search indexes");
+        Path used = file("used.rdb", "REDIS0012" + SEARCH + "\2\1\5\3idx\0" + END);
+        assertThat(target.clusterctl(4, "import", used))
+                .contains("search indexes", "--accept module-data");
+        assertThat(target.clusterctl(0, "import", used, "--skip-modules", "-o", "json"))
+                .contains("\"verdict\" : \"accepted\"", "\"module-data\"");
     }
 
     @Test

@@ -136,9 +136,9 @@ class ImportHostedTest {
                 .contains("500 of its 1000 keys", "nothing was changed");
         assertThat(target.contents()).containsOnlyKeys("precious");
         assertThat(scan(5, proxy, "--check")).contains("500 of its 1000 keys");
-        assertThat(scan(0, proxy, "--flush", "--yes", "-o", "json"))
-                .contains("\"inexact\"", "keys that SCAN does not return: ")
-                .doesNotContain("counted no write");
+        assertThat(scan(4, proxy, "--flush", "--yes")).contains("nothing was changed");
+        assertThat(scan(0, proxy, "--flush", "--yes", "--accept", "unscanned-keys", "-o", "json"))
+                .contains("\"accepted\"", "keys that SCAN does not return: ");
     }
 
     private static List<String> withHalfOfTheKeys(List<String> command) {
@@ -148,7 +148,7 @@ class ImportHostedTest {
     }
 
     @Test
-    void givenAServiceThatHidesItsFunctions_whenItHasOne_thenJsonNamesTheLoss() throws Exception {
+    void givenAServiceThatHidesItsFunctions_whenItHasOne_thenTheImportIsRefused() throws Exception {
         String proxy =
                 open.add(
                                 ServiceProxy.refusing(
@@ -159,24 +159,103 @@ class ImportHostedTest {
         source.call(
                 "FUNCTION", "LOAD", "#!lua name=l\nredis.register_function('f', function() end)");
 
-        assertThat(scan(0, proxy, "-o", "json"))
-                .contains("\"inexact\"", "functions that FUNCTION DUMP does not return: " + proxy);
+        assertThat(scan(4, proxy))
+                .contains(
+                        "--accept hidden-functions",
+                        "functions that FUNCTION DUMP does not return: " + proxy);
     }
 
     @Test
-    void givenALargeTrimmedStream_whenFollowed_thenJsonNamesItAndIsNotExact() throws Exception {
+    void givenALargeStreamWithDeletedEntries_whenCopiedThereAndBack_thenTheirPendingEntriesAreKept()
+            throws Exception {
         source.call(
                 "EVAL",
                 "for i = 1, 100 do redis.call('XADD', 'orders', i, 'f', string.rep('x', 200000)) end",
                 0);
         source.run(
+                "XADD orders IDMP producer once * f last",
                 "XGROUP CREATE orders g 0",
-                "XREADGROUP GROUP g c COUNT 2 STREAMS orders >",
-                "XTRIM orders MAXLEN 99");
+                "XGROUP CREATE orders other 1",
+                "XREADGROUP GROUP g c STREAMS orders >",
+                "XREADGROUP GROUP other c COUNT 9 STREAMS orders >",
+                "XNACK orders other FAIL IDS 1 3-0",
+                "XACK orders g 2-0 60-0");
+        String last = source.run("XADD orders IDMP producer once * f last");
+        source.run("XDEL orders 7-0 50-0 60-0 " + last, "XTRIM orders MINID 5");
+        List<String> before = describeOrders(source);
 
         assertThat(scan(0, source.address(), "--until-quiet", 1, "-o", "json"))
-                .contains("\"inexact\"")
-                .containsPattern("(?s)\"leftOut\".*pending entries.*orders");
+                .contains("\"exact\"");
+        source.clusterctl(0, "import", "--from", target.address(), "--flush", "--yes");
+
+        assertThat(describeOrders(target)).isEqualTo(before);
+        assertThat(describeOrders(source)).isEqualTo(before);
+        assertThat(source.run("XADD orders IDMP producer once * f last")).isEqualTo(last);
+    }
+
+    /// {@return the stream's counters, and each group's counters and pending entries}
+    private static List<String> describeOrders(TestServers servers) throws IOException {
+        String script =
+                "local s = redis.call('XINFO', 'STREAM', 'orders', 'FULL', 'COUNT', 0) local out = {}"
+                        + " for i = 1, #s, 2 do if s[i] == 'groups' then for _, g in ipairs(s[i + 1]) do out[#out + 1] = {g[2], g[4], g[6], g[8], g[#g - 2]} end"
+                        + " elseif s[i] == 'length' or s[i] == 'entries-added' or s[i]:find('-id$') then out[#out + 1] = s[i + 1] end end"
+                        + " return cjson.encode(out)";
+        return List.of(servers.call("EVAL", script, 0), servers.run("XPENDING orders g"));
+    }
+
+    @Test
+    void givenAFailedBitfield_whenFollowed_thenItsPaddingIsCopiedUnlessTheUserDoesWithout()
+            throws Exception {
+        ServiceProxy proxy = open.add(new ServiceProxy(source.port(0), command -> command));
+        source.run("SET bits a");
+        Background exact = follow(proxy);
+        source.run("BITFIELD bits OVERFLOW FAIL INCRBY u8 800 999");
+
+        assertThat(exact.stop()).contains("clients can switch now");
+        assertThat(target.run("STRLEN bits")).isEqualTo("101");
+
+        Background quick = follow(proxy, "--flush", "--yes", "--accept", "bitfield-padding");
+        source.run("BITFIELD bits OVERFLOW FAIL INCRBY u8 1600 999");
+
+        assertThat(quick.stop()).contains("As accepted", "BITFIELD").doesNotContain("again");
+    }
+
+    @Test
+    void givenAServiceThatCountsNoCommands_whenFollowed_thenThatNeedsConsentBeforeTheScan()
+            throws Exception {
+        source.run("SET a 1");
+        String proxy =
+                open.add(
+                                ServiceProxy.refusing(
+                                        source.port(0),
+                                        command -> command.contains("commandstats")))
+                        .address();
+
+        assertThat(scan(4, proxy, "--until-quiet", 0))
+                .contains("--accept unconfirmed", "nothing was changed");
+        scan(0, proxy, "--until-quiet", 0, "--accept", "unconfirmed");
+    }
+
+    @Test
+    void givenAKilledImportIntoRedis_whenItsKeysAreUsed_thenNoCommandPassesUntilTheTtlsAreRestored()
+            throws Exception {
+        target.run("SET session 1 EX 100000");
+        Background importer =
+                open.add(source.start("import", "--from", target.address(), "--follow"))
+                        .awaitOutput("in sync");
+        importer.close();
+        target.empty();
+        Path place = temp.resolve("backups");
+        Object[] merge = {"import", "--from", target.address(), "--merge"};
+
+        assertThat(source.clusterctl(4, merge)).contains("--release-times", "shifted-ttls");
+        assertThat(scan(4, source.address())).contains("--release-times", "\"session\"");
+        assertThat(source.clusterctl(5, "backup", place)).contains("--release-times");
+        target.clusterctl(4, "restore", place);
+
+        source.clusterctl(0, "import", "--release-times");
+        source.clusterctl(0, merge);
+        source.clusterctl(0, "backup", place);
     }
 
     @Test

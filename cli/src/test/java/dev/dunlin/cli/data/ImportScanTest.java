@@ -205,8 +205,9 @@ class ImportScanTest {
                                 real.port(0),
                                 command -> command.getFirst().equals("SCAN") ? script : command));
 
-        assertThat(scan(0, source.address(), "-o", "json"))
-                .contains("was written to during the scan", "can lack new", "\"inexact\"");
+        assertThat(scan(5, source.address(), "-o", "json"))
+                .contains("--accept source-writes", "\"inexact\"")
+                .doesNotContain("--flush");
 
         assertThat(target.contents()).containsOnlyKeys("list");
         assertThat(target.run("LLEN list")).isEqualTo("2");

@@ -232,7 +232,8 @@ class ImportTest {
                         "MULTI",
                         "SET torn 1");
 
-        assertThat(target.clusterctl(0, "import", log, "-o", "json"))
+        assertThat(target.clusterctl(4, "import", log)).contains("nothing was changed");
+        assertThat(target.clusterctl(0, "import", log, "--accept", "last-command", "-o", "json"))
                 .contains("ends within a command or transaction")
                 .contains("an incomplete last command or transaction: ");
 
@@ -269,12 +270,12 @@ class ImportTest {
                         + "\0".repeat(8);
         Files.writeString(log, base + Files.readString(log), ISO_8859_1);
 
-        target.clusterctl(0, "import", log);
+        target.clusterctl(0, "import", log, "--accept", "json-results");
 
         assertThat(target.run("JSON.GET b")).isEqualTo("[3]");
         assertThat(target.run("EXPIRETIME a")).isEqualTo(expiry);
         Files.writeString(log, RespClient.request("JSON.CLEAR", "b"), StandardOpenOption.APPEND);
-        target.clusterctl(statusOfClear, "import", log, "--merge");
+        target.clusterctl(statusOfClear, "import", log, "--merge", "--accept", "json-results");
     }
 
     @ParameterizedTest
@@ -290,7 +291,8 @@ class ImportTest {
             Files.write(log, line, StandardOpenOption.APPEND);
         }
 
-        String output = target.clusterctl(0, "import", log);
+        target.clusterctl(ofDunlin ? 0 : 4, "import", log, "--dry-run");
+        String output = target.clusterctl(0, "import", log, "--accept", "json-results");
 
         assertThat(target.run("JSON.GET a")).isEqualTo(document);
         assertThat(output.lines().filter(line -> line.contains("older RedisJSON")))
@@ -363,7 +365,11 @@ class ImportTest {
             throws Exception {
         TestServers small = redis("--maxmemory", "3mb", "--maxmemory-policy", policy);
 
-        assertThat(small.clusterctl(1, "import", log("SETRANGE a 4000000 x", "SET b 1")))
+        assertThat(
+                        small.clusterctl(
+                                policy.equals("noeviction") ? 1 : 5,
+                                "import",
+                                log("SETRANGE a 4000000 x", "SET b 1")))
                 .contains("a part of the data", "raise maxmemory");
     }
 
@@ -383,7 +389,7 @@ class ImportTest {
         assertThat(small.clusterctl(4, "import", dump, "--merge")).contains("nothing was changed");
         assertThat(small.run("GET precious")).isEqualTo("1");
 
-        assertThat(small.clusterctl(1, "import", dump, "--merge", "--skip-memory-check"))
+        assertThat(small.clusterctl(5, "import", dump, "--merge", "--skip-memory-check"))
                 .contains("warning: the data may not fit", "has evicted");
         small.run("CONFIG SET maxmemory 12mb");
         small.clusterctl(0, "import", dump, "--flush", "--yes");

@@ -117,7 +117,7 @@ class SourceBudgetTest {
     }
 
     @Test
-    void givenACacheThatIsFullAnyway_whenFollowed_thenItIsCopiedAndTheSlowdownIsExplained()
+    void givenACacheThatIsFullAnyway_whenFollowed_thenItIsCopiedButTheEvictionsMakeThatInexact()
             throws Exception {
         source.run("DEBUG POPULATE 3000 key 1000");
         leaveFree(0);
@@ -131,7 +131,9 @@ class SourceBudgetTest {
                             !source.run("INCR hits").isEmpty()
                                     && importer.output().contains("is evicting keys"));
 
-            assertThat(importer.stop()).contains("clients can switch now");
+            assertThat(importer.stop(5))
+                    .contains("has every write", "--accept source-evictions")
+                    .doesNotContain("can switch");
         }
         assertThat(target.contents()).containsAllEntriesOf(source.contents());
     }

@@ -33,7 +33,9 @@ class StandbyBackupTest {
             assertThat(west.clusterctl(0, "backup", place, "--partial"))
                     .contains("-partial", "5000-16383");
 
-            target.clusterctl(0, "restore", place, "--yes");
+            assertThat(target.clusterctl(4, "restore", place, "--yes"))
+                    .contains("5000-16383", "--accept missing-slots");
+            target.clusterctl(0, "restore", place, "--yes", "--accept", "missing-slots");
             assertThat(target.contents()).containsOnlyKeys("b");
         }
     }

@@ -5,6 +5,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.backup.configuration.ServerConfiguration;
+import dev.dunlin.backup.load.model.CopyVerdict;
+import dev.dunlin.backup.load.model.KeyCount;
+import dev.dunlin.backup.load.model.LoadLosses;
+import dev.dunlin.backup.load.model.OmissionKind;
+import dev.dunlin.backup.load.write.DeferredExpiry;
+import dev.dunlin.backup.log.CommandText;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.BlockInput;
 import dev.dunlin.backup.run.Parallel;
@@ -23,6 +29,7 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.base.retention.Census;
 import dev.dunlin.base.retention.ListedBackup;
+import dev.dunlin.formats.rdb.RdbRecord;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.time.Instant;
@@ -32,6 +39,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.Consumer;
@@ -42,22 +50,37 @@ import java.util.stream.IntStream;
 /// Thread: the caller's, which waits for one thread per shard.
 public final class Backup {
     /// A backup that was just made.
-    public record Made(StoredBackup stored, List<KnownCopy.Part> parts, List<Integer> keysBySlot) {
+    public record Made(
+            StoredBackup stored,
+            List<KnownCopy.Part> parts,
+            List<Integer> keysBySlot,
+            List<CopyVerdict.Item> omissions) {
         public long keys() {
             return parts.stream().mapToLong(KnownCopy.Part::keys).sum();
         }
     }
 
     /// What a backup has of its cluster besides the data. It is read before the snapshots begin.
+    ///
+    /// @param losses the settings and users that the nodes do not show; later also what the snapshots lack
     private record Source(
-            ClusterTag cluster, Optional<StoredConfiguration> configuration, long archiveSegment) {
+            ClusterTag cluster,
+            Optional<StoredConfiguration> configuration,
+            long archiveSegment,
+            LoadLosses losses) {
         static Source read(
                 Servers servers, List<Shard> shards, long archiveSegment, Progress progress)
                 throws IOException {
+            var losses = new LoadLosses();
             return new Source(
                     ClusterTag.of(servers, shards.stream().map(Shard::address).toList()),
-                    ServerConfiguration.forBackup(servers, shards, progress),
-                    archiveSegment);
+                    ServerConfiguration.forBackup(
+                            servers,
+                            shards,
+                            why -> losses.add(OmissionKind.SETTINGS, why),
+                            progress),
+                    archiveSegment,
+                    losses);
         }
     }
 
@@ -72,9 +95,11 @@ public final class Backup {
 
     /// Adds a backup to the store. One that fails is deleted.
     ///
-    /// @param partial whether shards without a primary that answers, and slots that a standby is copying, are left out
-    public static Made take(Servers servers, Store store, boolean partial, Progress progress)
+    /// @param accepted with [OmissionKind#MISSING_SLOTS], shards without a primary that answers, and slots that a standby is copying, are left out
+    public static Made take(
+            Servers servers, Store store, Set<OmissionKind> accepted, Progress progress)
             throws IOException {
+        boolean partial = accepted.contains(OmissionKind.MISSING_SLOTS);
         Servers.Attempt<List<Shard>> shards = () -> shards(servers, partial);
         // This also finds a wrong bucket or key before the nodes start their snapshots.
         if (StoredBackup.at(store, "").exists()) {
@@ -88,6 +113,7 @@ public final class Backup {
                 servers.withRetries(
                         progress,
                         () -> Source.read(servers, shards.run(), Manifest.NO_ARCHIVE, progress));
+        new CopyVerdict(source.losses().all(), accepted).requireAccepted();
         try {
             return attempt(servers, shards, ShardSnapshots.Content.DATA, source, store, progress);
         } catch (BackupException e) {
@@ -228,7 +254,15 @@ public final class Backup {
                             int[] keys =
                                     file(
                                             each.getValue().file(),
-                                            out -> snapshot.copy(out, phase, false));
+                                            out ->
+                                                    snapshot.copy(
+                                                            out,
+                                                            phase,
+                                                            false,
+                                                            entry ->
+                                                                    noteShift(
+                                                                            entry,
+                                                                            source.losses())));
                             slots.forEach(slot -> keysBySlot.set(slot, keys[slot]));
                             return new KnownCopy.Part(
                                     slots, IntStream.of(keys).asLongStream().sum());
@@ -236,10 +270,25 @@ public final class Backup {
         var lines = new StringBuilder();
         sums.forEach((name, sum) -> lines.append(sum).append("  ").append(name).append('\n'));
         put(StoredBackup.SUMS, lines.toString().getBytes(UTF_8));
+        if (!clusterSnapshot.slots().equals(SlotSet.ALL)) {
+            source.losses()
+                    .add(
+                            OmissionKind.MISSING_SLOTS,
+                            SlotSet.ALL.minus(clusterSnapshot.slots()).toString());
+        }
         return new Made(
                 StoredBackup.at(store, folder),
                 parts,
-                IntStream.range(0, Slot.COUNT).mapToObj(keysBySlot::get).toList());
+                IntStream.range(0, Slot.COUNT).mapToObj(keysBySlot::get).toList(),
+                source.losses().all());
+    }
+
+    private static void noteShift(RdbRecord.Entry entry, LoadLosses losses) {
+        if (DeferredExpiry.isShifted(entry.expireAtMs())) {
+            losses.add(
+                    OmissionKind.SHIFTED_TTLS,
+                    CommandText.escaped(entry.key(), KeyCount.NAME_BYTES_MAX));
+        }
     }
 
     private void put(String name, byte[] content) throws IOException {

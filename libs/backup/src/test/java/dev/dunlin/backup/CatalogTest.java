@@ -47,7 +47,7 @@ class CatalogTest {
         return new Pruner(new DirectoryStore(place), new Progress(notes::add))
                 .prune(
                         Retention.newest(keep),
-                        new Backup.Made(catalog().chosen(), List.of(), List.of()),
+                        new Backup.Made(catalog().chosen(), List.of(), List.of(), List.of()),
                         new ClusterReport(List.of(incidents), 0))
                 .deleted();
     }

@@ -5,6 +5,7 @@ import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.model.ChosenSlots;
 import dev.dunlin.backup.load.model.KeyPattern;
 import dev.dunlin.backup.load.model.LoadOptions;
+import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.data.DataRun;
@@ -12,7 +13,9 @@ import dev.dunlin.cli.data.LoadSource;
 import dev.dunlin.cli.data.Preview;
 import dev.dunlin.cli.data.Results;
 import java.io.IOException;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// What `restore` and `import` do to their target.
@@ -44,8 +47,11 @@ public final class TargetOptions {
 
     @Option(
             names = "--skip-modules",
-            description = "Leave out the keys of modules that Dunlin does not have.")
+            description =
+                    "Leave out the data of modules that Dunlin does not have. Same as --accept module-keys,module-data.")
     boolean skipModules;
+
+    @Mixin AcceptOptions accept = new AcceptOptions();
 
     @Option(
             names = "--skip-memory-check",
@@ -97,13 +103,17 @@ public final class TargetOptions {
                         && keys == null
                         && database == null
                         && !slots.equals(ChosenSlots.ALL);
+        Set<OmissionKind> accepted = accept.kinds();
+        if (skipModules) {
+            accepted.addAll(Set.of(OmissionKind.MODULE_KEYS, OmissionKind.MODULE_DATA));
+        }
         var options =
                 new LoadOptions(
                         flush || replaces ? LoadOptions.Existing.FLUSH : existing,
                         database,
                         keys,
                         slots,
-                        skipModules,
+                        accepted,
                         skipMemoryCheck,
                         dryRun,
                         acceptsNewerVersions());

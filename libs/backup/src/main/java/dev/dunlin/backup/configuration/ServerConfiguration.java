@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /// Reads the settings and users of the primaries. A server may refuse any of these commands.
 ///
@@ -31,8 +32,11 @@ public final class ServerConfiguration {
     }
 
     /// {@return what a backup holds; empty if the servers show nothing} It warns of everything that it cannot read.
+    ///
+    /// @param refused gets each reason for that
     public static Optional<StoredConfiguration> forBackup(
-            Servers servers, List<Shard> shards, Progress progress) throws IOException {
+            Servers servers, List<Shard> shards, Consumer<String> refused, Progress progress)
+            throws IOException {
         var reader = new ServerConfiguration(servers, shards);
         StoredConfiguration stored = reader.stored().orElse(StoredConfiguration.EMPTY);
         var primaries = new ArrayList<Map<ConfigItem, String>>();
@@ -41,6 +45,7 @@ public final class ServerConfiguration {
         }
         StoredConfiguration saved =
                 BackupItems.of(stored, primaries, text -> progress.note("warning: " + text));
+        reader.refusals.values().forEach(refused);
         if (!reader.refusals.isEmpty()) {
             progress.note(
                     "warning: the backup lacks "

@@ -10,6 +10,9 @@ import java.util.TreeSet;
 ///
 /// @param commands by their names in INFO commandstats; empty if the server does not show them
 public record Counters(ServerInfo info, Map<String, Calls> commands) {
+    /// If all its operations fail with OVERFLOW FAIL, it still creates or extends the string, but neither counts nor announces a change.
+    public static final String BITFIELD = "bitfield";
+
     public enum Kind {
         READ,
         /// COMMAND INFO does not describe it.
@@ -29,6 +32,10 @@ public record Counters(ServerInfo info, Map<String, Calls> commands) {
         return calls("info") > before.calls("info")
                 && before.commands.keySet().stream()
                         .allMatch(name -> calls(name) >= before.calls(name));
+    }
+
+    public boolean hasEvictedSince(Counters before) {
+        return info.hasEvictedSince(before.info);
     }
 
     /// {@return the databases to read} Some services list none.

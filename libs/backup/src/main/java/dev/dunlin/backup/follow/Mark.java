@@ -22,6 +22,14 @@ public record Mark(Counters counters, String epoch, long announcedBefore, long a
         return !isCluster() && counters.commands().isEmpty();
     }
 
+    /// {@return whether a client may have sent BITFIELD since that moment} A server that [#hidesSwaps] confirms no copy anyway.
+    public boolean mayHaveRunBitfieldSince(Mark before) {
+        return !hidesSwaps()
+                && (!counters.countsCallsSince(before.counters)
+                        || counters.calls(Counters.BITFIELD)
+                                != before.counters.calls(Counters.BITFIELD));
+    }
+
     /// {@return why keys may have changed since that moment without an announcement}
     public Optional<String> gapSince(Mark before) {
         if (!epoch.equals(before.epoch)) {

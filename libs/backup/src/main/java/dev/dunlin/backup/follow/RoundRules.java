@@ -53,6 +53,9 @@ public final class RoundRules {
     public interface Target {
         boolean takes(int database);
 
+        /// {@return whether it needs what [Counters#BITFIELD] changes silently, which only a scan in the last round finds}
+        boolean needsPadding();
+
         /// {@return whether the source has room for another copy of a large key} If not, the user is told.
         boolean canCopy(List<Integer> databases, String name);
 
@@ -105,6 +108,9 @@ public final class RoundRules {
 
     private Mark mark;
     private boolean scanned;
+    private boolean mayLackPadding;
+    private long scanBeganNs;
+    private Duration scanTime = Duration.ZERO;
 
     public RoundRules(
             Source source,
@@ -131,9 +137,21 @@ public final class RoundRules {
         return scanned;
     }
 
+    /// {@return whether a BITFIELD may have changed a key silently since the last scan began}
+    public boolean mayLackPadding() {
+        return mayLackPadding;
+    }
+
+    /// {@return how long the last scan took}
+    public Duration scanTime() {
+        return scanTime;
+    }
+
     /// Call it before a scan of the databases of the new [#mark], and [#endScan] afterwards. A round does both if it must scan.
     public void beginScan() throws IOException {
         takeChanges().close();
+        mayLackPadding = false;
+        scanBeganNs = clockNs.getAsLong();
         silent.close();
         silent = new NameSet(storage);
         databases.clear();
@@ -142,6 +160,7 @@ public final class RoundRules {
 
     public void endScan() {
         scanned = true;
+        scanTime = Duration.ofNanos(clockNs.getAsLong() - scanBeganNs);
         costly.onSilentKeysCopied(0, 0, clockNs.getAsLong());
     }
 
@@ -152,7 +171,7 @@ public final class RoundRules {
             throw new BackupException(
                     BackupException.Kind.PRECONDITION,
                     "the names of one shard's streams and sketches take more than 1 GiB",
-                    "stop the writers, and import with --scan --flush");
+                    "stop the writers, and import into an empty target with --scan alone");
         }
     }
 
@@ -161,6 +180,9 @@ public final class RoundRules {
         Mark before = mark;
         try (Backlog.Changes changes = takeChanges()) {
             Optional<String> gap = gap(before, changes);
+            if (gap.isEmpty() && scope == Scope.LAST && mayLackPadding && target.needsPadding()) {
+                gap = Optional.of("BITFIELD can change a key without an announcement");
+            }
             if (!scanned || gap.isPresent()) {
                 scan(target, gap);
                 return new Round(before, mark, true, Duration.ZERO);
@@ -201,7 +223,9 @@ public final class RoundRules {
         source.drain();
         Backlog.Changes changes = backlog.take();
         try {
+            Mark before = mark;
             mark = readMark();
+            mayLackPadding |= mark.mayHaveRunBitfieldSince(before);
             return changes;
         } catch (IOException e) {
             changes.close();

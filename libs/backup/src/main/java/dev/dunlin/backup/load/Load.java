@@ -12,10 +12,12 @@ import dev.dunlin.backup.load.check.MemoryCheck;
 import dev.dunlin.backup.load.check.MemoryCheck.Purpose;
 import dev.dunlin.backup.load.model.Approval;
 import dev.dunlin.backup.load.model.ChosenSlots;
+import dev.dunlin.backup.load.model.CopyVerdict;
 import dev.dunlin.backup.load.model.KeyChanges;
 import dev.dunlin.backup.load.model.LoadCounts;
 import dev.dunlin.backup.load.model.LoadLosses;
 import dev.dunlin.backup.load.model.LoadOptions;
+import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.backup.load.replay.Input;
 import dev.dunlin.backup.load.replay.NeedsStaging;
 import dev.dunlin.backup.load.replay.Pass;
@@ -27,6 +29,7 @@ import dev.dunlin.backup.load.write.ExpiryRestorer;
 import dev.dunlin.backup.load.write.Pipelines;
 import dev.dunlin.backup.load.write.Probes;
 import dev.dunlin.backup.load.write.RestoreHold;
+import dev.dunlin.backup.load.write.ShiftedKeys;
 import dev.dunlin.backup.load.write.Target;
 import dev.dunlin.backup.load.write.TargetFlushes;
 import dev.dunlin.backup.run.BackupException;
@@ -47,9 +50,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: the caller's, which waits for those of the inputs.
 public final class Load {
-    static final String INEXACT_STREAMS =
-            "warning: streams that are rebuilt with commands lose pending entries whose messages were deleted or trimmed";
-
     private static final int INPUTS_AT_ONCE = 8;
 
     /// A full cache may evict up to this part of the keys. More shows that it is too small.
@@ -74,11 +74,16 @@ public final class Load {
     private final LoadOptions options;
     private final Progress progress;
     private final LoadRecorder recorder;
+    private final LoadLosses losses = new LoadLosses();
     private State state = State.UNCHANGED;
     private long evictedBefore;
     private long flushesBefore;
     private boolean fullCache;
     private boolean overfills;
+    private boolean switchOffered;
+
+    /// Whether later writes may meet a key that was evicted.
+    private boolean copiesWrites;
 
     public Load(Servers servers, LoadOptions options, Progress progress) {
         this.servers = servers;
@@ -98,6 +103,26 @@ public final class Load {
     /// {@return whether the target keeps keys of its own}
     public boolean merges() {
         return options.merges();
+    }
+
+    /// {@return whether the user was told that clients may switch to the target}
+    public boolean hasOfferedSwitch() {
+        return switchOffered;
+    }
+
+    public void offerSwitch() {
+        switchOffered = true;
+    }
+
+    /// Adds an omission that is known before any data is read. Throws unless it is accepted.
+    public void omit(OmissionKind kind, String name) throws BackupException {
+        losses.add(kind, name);
+        new CopyVerdict(losses.all(), options.accepted()).requireAccepted();
+    }
+
+    /// @param counts of this load or of its check
+    public CopyVerdict verdict(LoadCounts counts) {
+        return new CopyVerdict(counts.leftOut(), options.accepted());
     }
 
     /// {@return the limits for reading a source key by key}
@@ -166,6 +191,7 @@ public final class Load {
         }
         Checked data =
                 check(target, backup, log, hold != null && hold.hidesLog(), staging, approval);
+        requireAccepted(data);
         if (options.dryRun()) {
             return data.trial().tally();
         }
@@ -316,7 +342,7 @@ public final class Load {
                             + keys
                             + (keys == 1 ? " key" : " keys")
                             + (target.isWhole() ? "" : " in these slots"),
-                    "--flush deletes them first; --merge keeps them, and replaces those of the same name; restore also has --only-missing");
+                    "if no client needs them, --flush deletes them first; --merge keeps them, and replaces those of the same name; restore also has --only-missing");
         }
     }
 
@@ -328,14 +354,22 @@ public final class Load {
     public Checked check(Target target, List<? extends Input> inputs, Approval approval)
             throws IOException {
         RestoreHold.requireNone(target, SlotSet.EMPTY);
-        return check(target, inputs, List.of(), Purpose.COPY, approval);
+        return requireAccepted(check(target, inputs, List.of(), Purpose.COPY, approval));
     }
 
     /// Same, if the later writes of the source are copied too.
     public Checked checkToFollow(Target target, List<? extends Input> inputs, Approval approval)
             throws IOException {
         RestoreHold.requireNone(target, SlotSet.EMPTY);
-        return check(target, inputs, List.of(), Purpose.COPY_WITH_WRITES, approval);
+        copiesWrites = true;
+        return requireAccepted(
+                check(target, inputs, List.of(), Purpose.COPY_WITH_WRITES, approval));
+    }
+
+    /// {@return the same data} Throws if its check has found an omission that is not accepted.
+    public Checked requireAccepted(Checked data) throws BackupException {
+        verdict(data.trial().tally()).requireAccepted();
+        return data;
     }
 
     private Checked check(
@@ -345,6 +379,13 @@ public final class Load {
             Purpose purpose,
             Approval approval)
             throws IOException {
+        if (options.merges()) {
+            ShiftedKeys.find(target)
+                    .ifPresent(shard ->
+                            losses.add(
+                                    OmissionKind.SHIFTED_TTLS,
+                                    "those of the target " + shard.address()));
+        }
         List<Input> all = Stream.<Input>concat(inputs.stream(), log.stream()).toList();
         var trial =
                 new Pass(
@@ -361,7 +402,7 @@ public final class Load {
                                         progress.note(
                                                 "warning: a value is repaired: "
                                                         + repair.message()),
-                                new LoadLosses()));
+                                losses));
         var phase = begin("checking", all);
         var sample = new KeySample(KeySample.KEYS_MAX);
         List<DryRunOutput> dryRuns =
@@ -380,9 +421,7 @@ public final class Load {
                             return dryRun;
                         });
         trial.tally().omissions().all().forEach(omission -> warnOfOmission(omission.text()));
-        if (trial.tally().losses().has(LoadLosses.Kind.PENDING_ENTRIES)) {
-            progress.note(INEXACT_STREAMS);
-        }
+        losses.all().forEach(loss -> warnOfOmission(loss.text()));
         List<SlotSet> slots = dryRuns.stream().map(DryRunOutput::slots).toList();
         for (int i = 0; i < inputs.size(); i++) {
             for (int j = 0; j < i; j++) {
@@ -483,6 +522,7 @@ public final class Load {
     private Pass begin(Pass trial, Target target, Pass.Log log, @Nullable DeferredExpiry times)
             throws IOException {
         fullCache &= log == Pass.Log.NONE;
+        copiesWrites |= log != Pass.Log.NONE;
         evictedBefore = evicted(target);
         if (options.existing() == LoadOptions.Existing.FLUSH) {
             target.flush();
@@ -509,15 +549,26 @@ public final class Load {
         requireKept(pass);
         for (Shard shard : pass.target().shards()) {
             NodeMemory memory = NodeMemory.of(servers.info(shard).fields());
-            if (!fullCache && memory.evicts() && memory.usedBytes() > memory.limitBytes()) {
+            if (!fullCache
+                    && !acceptsEvictions()
+                    && memory.evicts()
+                    && memory.usedBytes() > memory.limitBytes()) {
                 throw new BackupException(
-                        BackupException.Kind.FAILED,
+                        BackupException.Kind.INEXACT,
                         shard.address() + " is over its maxmemory, and is about to evict keys",
                         "raise maxmemory, or add shards");
             }
         }
         LibraryRestorer.reload(servers, pass.target().shards(), progress);
         state = State.TIMES_HELD;
+        if (!verdict(pass.tally()).passes()) {
+            recorder.markInexact();
+        }
+    }
+
+    /// A later write to an evicted key would leave a wrong value, which is worse than the missing key that the user has accepted.
+    private boolean acceptsEvictions() {
+        return !copiesWrites && options.accepts(OmissionKind.TARGET_EVICTIONS);
     }
 
     /// Throws if the target has evicted keys, or another client has flushed it.
@@ -528,12 +579,13 @@ public final class Load {
             throw new BackupException(
                     BackupException.Kind.PRECONDITION,
                     "another client has sent FLUSHALL, FLUSHDB or SWAPDB to the target",
-                    "keep other clients away from the target, and repeat this command with --flush");
+                    "find that client, and keep it away; then load into an empty target");
         }
         long evicted = evicted(pass.target()) - evictedBefore;
-        if (evicted > (fullCache ? pass.tally().keys().sum() / EVICTED_PART_MAX : 0)) {
+        if (!acceptsEvictions()
+                && evicted > (fullCache ? pass.tally().keys().sum() / EVICTED_PART_MAX : 0)) {
             throw new BackupException(
-                    BackupException.Kind.FAILED,
+                    BackupException.Kind.INEXACT,
                     "the target has evicted " + evicted + " keys to make room",
                     "raise maxmemory, or add shards");
         }
@@ -543,7 +595,7 @@ public final class Load {
     }
 
     void noteEvicted(Pass pass, long keys) {
-        pass.tally().losses().add(LoadLosses.Kind.EVICTED_KEYS, Long.toString(keys));
+        pass.tally().losses().add(OmissionKind.TARGET_EVICTIONS, Long.toString(keys));
         progress.note("warning: " + keys + " keys were evicted to make room");
     }
 

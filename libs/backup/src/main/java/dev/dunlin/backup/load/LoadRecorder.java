@@ -51,6 +51,7 @@ public final class LoadRecorder {
     private @Nullable Running running;
     private LoadCounts counts = new LoadCounts();
     private boolean undoes;
+    private boolean inexact;
     private boolean warned;
 
     LoadRecorder(Servers servers, Progress progress) {
@@ -63,7 +64,7 @@ public final class LoadRecorder {
         State end = State.FAILED;
         try {
             T result = work.run();
-            end = State.SUCCEEDED;
+            end = inexact ? State.FAILED : State.SUCCEEDED;
             return result;
         } catch (InterruptedIOException | ClosedByInterruptException e) {
             end = e instanceof SocketTimeoutException ? State.FAILED : State.INTERRUPTED;
@@ -76,6 +77,11 @@ public final class LoadRecorder {
     /// Marks the load as an undo. Its inputs do not show that any more once they are staged.
     void undoes() {
         undoes = true;
+    }
+
+    /// Marks the load as failed although it runs to its end, as its exit status does.
+    void markInexact() {
+        inexact = true;
     }
 
     /// Call it before the first write. A server outside a cluster has no events.

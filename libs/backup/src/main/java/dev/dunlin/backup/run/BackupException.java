@@ -20,6 +20,8 @@ public final class BackupException extends IOException {
         UNSETTLED,
         /// A backup or a file is damaged or incomplete.
         DAMAGED,
+        /// The copy has lost so much that going on makes no sense.
+        INEXACT,
         DENIED
     }
 

@@ -47,6 +47,12 @@ public record ServerInfo(Map<String, String> fields) {
         return serverMs == 0 ? 0 : serverMs - unixMs;
     }
 
+    /// {@return whether the server has evicted keys since an earlier INFO} Its statistics may have been reset in between.
+    public boolean hasEvictedSince(ServerInfo before) {
+        long evicted = number("evicted_keys");
+        return evicted > 0 && evicted != before.number("evicted_keys");
+    }
+
     /// {@return how many bytes the server has written to its replication stream}
     public long offset() {
         return number("master_repl_offset");

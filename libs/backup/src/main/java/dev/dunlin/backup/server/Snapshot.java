@@ -30,6 +30,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -142,6 +143,16 @@ public final class Snapshot {
     /// @return how many keys it has in each slot; none outside the shard's own
     public int[] copy(BlockInput.Tap out, Progress.Phase phase, boolean newerVersions)
             throws IOException {
+        return copy(out, phase, newerVersions, _ -> {});
+    }
+
+    /// Same, and shows each key to `onKey`, which must not read its value.
+    public int[] copy(
+            BlockInput.Tap out,
+            Progress.Phase phase,
+            boolean newerVersions,
+            Consumer<RdbRecord.Entry> onKey)
+            throws IOException {
         InputStream file =
                 BlockInput.tapped(
                         new Transfer(),
@@ -164,6 +175,7 @@ public final class Snapshot {
                     next = reader.next()) {
                 if (next instanceof RdbRecord.Entry entry) {
                     phase.done().increment();
+                    onKey.accept(entry);
                     int slot = Slot.ofKey(entry.key());
                     own[slot] += shard.slots().contains(slot) ? 1 : 0;
                 } else if (checksPosition

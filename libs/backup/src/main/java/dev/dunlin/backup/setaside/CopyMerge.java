@@ -5,6 +5,7 @@ import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.model.Approval;
+import dev.dunlin.backup.load.model.CopyVerdict;
 import dev.dunlin.backup.load.model.LoadCounts;
 import dev.dunlin.backup.load.model.LoadOptions;
 import dev.dunlin.backup.load.replay.FileInput;
@@ -92,6 +93,10 @@ public final class CopyMerge {
         } catch (BackupException e) {
             throw explained(e);
         }
+    }
+
+    public CopyVerdict verdict(LoadCounts counts) {
+        return load.verdict(counts);
     }
 
     public boolean hasBegun() {

@@ -9,6 +9,7 @@ import dev.dunlin.backup.feed.FeedRules;
 import dev.dunlin.backup.feed.Follower;
 import dev.dunlin.backup.feed.NodeReport;
 import dev.dunlin.backup.feed.PrimaryReports;
+import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Notices;
 import dev.dunlin.backup.run.Progress;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -175,7 +177,7 @@ public final class Rejoin {
     private Outcome save(Servers servers, PrimaryReports active, List<NodeReport> ends)
             throws IOException {
         Store store = Objects.requireNonNull(options.store());
-        Backup.Made backup = Backup.take(servers, store, false, progress);
+        Backup.Made backup = Backup.take(servers, store, Set.of(OmissionKind.SETTINGS), progress);
         backup.stored().verify(progress);
         return ends.getFirst().pairing().isInPair()
                 ? export(store, backup, active, ends)

@@ -4,6 +4,7 @@ package dev.dunlin.backup.load.check;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.backup.load.model.LoadLosses;
+import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.backup.log.CommandText;
 import dev.dunlin.formats.rdb.PayloadFile;
 import dev.dunlin.formats.rdb.RdbLimits;
@@ -134,7 +135,7 @@ public final class LoadedLibraries {
                 }
             }
         }
-        warnings.keySet().forEach(name -> losses.add(LoadLosses.Kind.LIBRARY_VERSIONS, name));
+        warnings.keySet().forEach(name -> losses.add(OmissionKind.LIBRARY_VERSIONS, name));
         return warnings.values();
     }
 }

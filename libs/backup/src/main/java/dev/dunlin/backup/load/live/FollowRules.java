@@ -30,7 +30,7 @@ final class FollowRules {
     private static final int SCANS_BEFORE_ADVICE = 3;
 
     private static final String END_SCANS =
-            "stop what causes them until the switch, such as a job that flushes or swaps databases; or stop all writers, and import with --scan --flush";
+            "stop what causes them until the switch, such as a job that flushes or swaps databases; or stop all writers, and import into an empty target with --scan alone";
 
     /// How the copy keeps up with the source's writers.
     enum Pace {
@@ -122,7 +122,7 @@ final class FollowRules {
                         + " with "
                         + keys
                         + ", so it may have lost its data",
-                "back up the target, which keeps its copies; if the source is right, import again with --flush");
+                "keep the target, whose copies may be the only ones; if the source is right, import into an empty target");
     }
 
     private static long keysOfChanged(Map<Shard, Long> shards, Map<Shard, Long> others) {

@@ -4,12 +4,13 @@ package dev.dunlin.backup.load.live;
 import dev.dunlin.backup.follow.KeySet;
 import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.model.Approval;
+import dev.dunlin.backup.load.model.CopyVerdict;
 import dev.dunlin.backup.load.model.LoadCounts;
+import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.backup.load.replay.Input;
 import dev.dunlin.backup.load.replay.Pass;
 import dev.dunlin.backup.load.replay.ServerInput;
 import dev.dunlin.backup.load.scan.ScanCoverage;
-import dev.dunlin.backup.load.scan.ScanRules;
 import dev.dunlin.backup.load.scan.SourceScan;
 import dev.dunlin.backup.load.scan.Verdict;
 import dev.dunlin.backup.load.write.ExpiryHold;
@@ -26,10 +27,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -44,15 +47,6 @@ public final class LiveImport {
     private static final Duration IN_SYNC_DELAY_MAX = Duration.ofSeconds(1);
     private static final Duration STALL_MAX = Duration.ofMinutes(3);
 
-    /// The result of a scan.
-    public record Scanned(LoadCounts counts, Verdict verdict) {
-        /// @param ofWrites the verdict if nothing else was lost
-        static Scanned of(LoadCounts counts, Verdict ofWrites) {
-            return new Scanned(
-                    counts, counts.losses().all().isEmpty() ? ofWrites : Verdict.INEXACT);
-        }
-    }
-
     @FunctionalInterface
     private interface Endless {
         void run() throws IOException;
@@ -64,6 +58,11 @@ public final class LiveImport {
     private final Path scratch;
     private final Progress progress;
     private final List<Future<?>> running = new CopyOnWriteArrayList<>();
+
+    /// The last INFO of each primary that is followed, by its run id.
+    private final Map<String, ServerInfo> observed = new HashMap<>();
+
+    private final Set<String> evicting = new TreeSet<>();
 
     /// @param scratch the folder for temporary files
     public LiveImport(
@@ -84,31 +83,31 @@ public final class LiveImport {
     }
 
     /// Copies the keys one by one, from a source that forbids replication.
-    public Scanned scan() throws IOException {
+    public LoadCounts scan() throws IOException {
         requireApart(load.target());
         var coverage = new ScanCoverage(source, progress);
         try (var open = new Resources()) {
             SourceScan scan =
                     SourceScan.download(source, load.readBudget(), scratch, open, progress);
             Load.Checked data = load.check(load.target(), scan.inputs(), approval);
-            progress.note(
-                    coverage.check(data.trial())
-                            .map(gap ->
-                                    "warning: the copy is incomplete: "
-                                            + gap.getMessage()
-                                            + "; "
-                                            + gap.next())
-                            .orElse(ScanRules.explain(scan.verdict(), scan.server())));
-            return Scanned.of(load.run(data), scan.verdict());
+            coverage.check(data.trial());
+            load.requireAccepted(data);
+            // The source has been read by now, and the user may still want this copy.
+            data.trial().tally().losses().addAll(scan.losses());
+            if (scan.losses().all().isEmpty()) {
+                progress.note(
+                        "the source has counted no write during the scan; later writes are not copied");
+            }
+            return load.run(data);
         }
     }
 
-    /// Same, and copies changed keys again until `end` is due. Throws unless the target has every write.
-    public Scanned scanAndFollow(Cutover end) throws IOException {
+    /// Same, and copies changed keys again until `end` is due.
+    public LoadCounts scanAndFollow(Cutover end) throws IOException {
         return load.recorder().record(() -> scanUntil(end));
     }
 
-    private Scanned scanUntil(Cutover end) throws IOException {
+    private LoadCounts scanUntil(Cutover end) throws IOException {
         Target target = load.target();
         requireApart(target);
         var coverage = new ScanCoverage(source, progress);
@@ -117,17 +116,15 @@ public final class LiveImport {
         try (Servers impatient = source.impatient();
                 var shards = new ShardFollowers(impatient, load.readBudget(), scratch, progress);
                 var copied = new KeySet(scratch)) {
-            List<Input> inputs = ScanFollow.download(shards, progress);
+            List<Input> inputs = ScanFollow.download(shards, load, progress);
             Load.Checked data = load.checkToFollow(target, inputs, approval);
-            Optional<BackupException> gap = coverage.check(data.trial());
-            if (gap.isPresent()) {
-                throw gap.orElseThrow();
-            }
+            coverage.check(data.trial());
+            load.requireAccepted(data);
             // TTLs need no hold, because each copy of a key is whole.
             pass = load.prepare(load.approved(data));
             verdict = new ScanFollow(shards, copied, load, pass, progress).run(inputs, end);
         }
-        return Scanned.of(conclude(pass, verdict), verdict);
+        return conclude(pass, verdict);
     }
 
     /// Copies the data, and then all writes until `end` is due.
@@ -139,6 +136,9 @@ public final class LiveImport {
         Target target = load.target();
         requireApart(target);
         source.learnMembers();
+        for (Shard shard : source.withRetries(progress, source::shards)) {
+            observe(shard);
+        }
         Pass pass;
         boolean atRest;
         Instant began = Instant.now();
@@ -175,32 +175,24 @@ public final class LiveImport {
                 threads.shutdownNow();
             }
         }
+        evicting.forEach(
+                server -> pass.tally().losses().add(OmissionKind.SOURCE_EVICTIONS, server));
         return conclude(pass, atRest ? Verdict.EXACT : Verdict.INEXACT);
     }
 
     private LoadCounts conclude(Pass pass, Verdict verdict) throws IOException {
+        verdict.addTo(pass.tally().losses(), source.name());
         load.confirm(pass);
-        // The warnings of the check may be hours old, and later copies can add to them.
-        pass.tally()
-                .losses()
-                .all()
-                .forEach(loss -> progress.note("warning: the copy lacks " + loss));
         if (verdict == Verdict.EXACT) {
-            progress.note("the target has every write up to now: clients can switch now");
+            // Restoring the TTLs can take long, and clients need not wait for it.
+            CopyVerdict copy = load.verdict(pass.tally());
+            progress.note(
+                    copy.passes()
+                            ? "the target has every write up to now: clients can switch now"
+                            : "warning: the target has every write up to now, but lacks "
+                                    + copy.missing());
         }
         load.releaseTimes(pass);
-        if (verdict == Verdict.UNKNOWN) {
-            throw new BackupException(
-                    BackupException.Kind.PRECONDITION,
-                    "the source's INFO does not show whether clients still write, or have used SWAPDB",
-                    "if you know that they do neither, the copy is exact, and clients can switch");
-        }
-        if (verdict == Verdict.INEXACT) {
-            throw new BackupException(
-                    BackupException.Kind.PRECONDITION,
-                    "the import has ended while clients still write to the source",
-                    "if their later writes matter, import again with --flush, and stop them before the switch");
-        }
         return pass.tally();
     }
 
@@ -232,6 +224,7 @@ public final class LiveImport {
             load.requireKept(pass);
         } while (delay.compareTo(IN_SYNC_DELAY_MAX) > 0);
         progress.begin("following", 0);
+        load.offerSwitch();
         end.allow();
         progress.note(
                 "in sync; to switch, stop the writers of the source, then press Ctrl-C or send SIGTERM");
@@ -268,7 +261,7 @@ public final class LiveImport {
             throw new BackupException(
                     BackupException.Kind.PRECONDITION,
                     source.name() + " now leads to another server, whose writes were not copied",
-                    "import again with --flush");
+                    "import from that server into an empty target");
         }
         return tally.ofClients().sum() == writes;
     }
@@ -312,10 +305,20 @@ public final class LiveImport {
         for (ServerInput input : inputs) {
             Shard primary = input.primaryIn(shards);
             input.requirePrimary(primary);
-            offsets.put(input, source.info(primary).offset());
+            offsets.put(input, observe(primary).offset());
         }
         source.requireUnchanged(shards);
         return offsets;
+    }
+
+    /// {@return the INFO of a primary} The log does not tell an eviction from another deletion, so only that shows it.
+    private ServerInfo observe(Shard primary) throws IOException {
+        ServerInfo info = source.info(primary);
+        ServerInfo before = observed.put(primary.runId(), info);
+        if (before != null && info.hasEvictedSince(before)) {
+            evicting.add(primary.address().toString());
+        }
+        return info;
     }
 
     private void start(ExecutorService threads, Endless work) {

@@ -8,6 +8,7 @@ import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.check.LoadedLibraries;
 import dev.dunlin.backup.load.live.FollowRules.Pace;
 import dev.dunlin.backup.load.live.ShardFollower.Round;
+import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.backup.load.replay.Input;
 import dev.dunlin.backup.load.replay.Pass;
 import dev.dunlin.backup.load.scan.KeyScan;
@@ -60,8 +61,14 @@ final class ScanFollow {
     }
 
     /// {@return an input for each shard, once all keys are on disk}
-    static List<Input> download(ShardFollowers shards, Progress progress) throws IOException {
+    static List<Input> download(ShardFollowers shards, Load load, Progress progress)
+            throws IOException {
         while (shards.renew()) {
+            for (ShardFollower shard : shards.all()) {
+                if (shard.hidesWrites()) {
+                    load.omit(OmissionKind.UNCONFIRMED, shard.shard().address().toString());
+                }
+            }
             progress.begin(
                     "scanning",
                     shards.all().stream()
@@ -131,6 +138,7 @@ final class ScanFollow {
             if (pace.compareTo(told) > 0) {
                 told = pace;
                 allowed = true;
+                load.offerSwitch();
                 end.allow();
                 offerSwitch(pace, rounds);
             }
@@ -208,6 +216,14 @@ final class ScanFollow {
                 shards.redial();
             }
             if (!shards.renew() && last.isPresent()) {
+                shards.all().stream()
+                        .filter(ShardFollower::mayLackPadding)
+                        .forEach(shard ->
+                                pass.tally()
+                                        .losses()
+                                        .add(
+                                                OmissionKind.BITFIELD_PADDING,
+                                                shard.shard().address().toString()));
                 return worst(last.orElseThrow());
             }
         }

@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 import dev.dunlin.backup.follow.KeySet;
 import dev.dunlin.backup.follow.NameSet;
 import dev.dunlin.backup.follow.RoundRules;
+import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.backup.load.replay.Input;
 import dev.dunlin.backup.load.replay.Pass;
 import dev.dunlin.backup.load.replay.PayloadSpool;
@@ -53,6 +54,7 @@ final class ShardFollower implements Closeable {
     private @Nullable PayloadSpool download;
     private @Nullable CopiedKeys copy;
     private byte[] downloadedFunctions = {};
+    private boolean lastScanAnnounced;
 
     /// @param followedIds the replication ids of the primaries whose keys were copied before
     ShardFollower(
@@ -98,6 +100,14 @@ final class ShardFollower implements Closeable {
         return rules.isScanned();
     }
 
+    boolean hidesWrites() {
+        return rules.mark().hidesSwaps();
+    }
+
+    boolean mayLackPadding() {
+        return rules.mayLackPadding();
+    }
+
     long backlog() {
         return source.backlog().size();
     }
@@ -108,13 +118,6 @@ final class ShardFollower implements Closeable {
             return;
         }
         rules.beginScan();
-        if (rules.mark().hidesSwaps()) {
-            progress.note(
-                    "warning: "
-                            + shard().address()
-                            + " does not show INFO commandstats, so the import cannot confirm its copy, and will end with status 4;"
-                            + " plan to compare the two sides during the pause");
-        }
         download = open.add(new PayloadSpool(shard(), scratch));
         downloadedFunctions =
                 download.fill(rdb -> source.keys().dumpAll(rules.mark().counters(), rdb, progress));
@@ -160,13 +163,34 @@ final class ShardFollower implements Closeable {
             CopiedKeys.Swept found = target.countVanished(source.keys());
             FollowRules.requireCopiedKeys(shard(), found.copies(), found.vanished());
         }
-        RoundRules.Round round = rules.round(new Copies(pass, target), scope);
+        var copies = new Copies(pass, target);
+        RoundRules.Round round = rules.round(copies, scope);
+        if (rules.mark().counters().hasEvictedSince(round.before().counters())) {
+            pass.tally().losses().add(OmissionKind.SOURCE_EVICTIONS, shard().address().toString());
+        }
+        RoundRules.Deferred deferred = rules.deferred();
+        if (scope == RoundRules.Scope.USUAL && rules.mayLackPadding() && copies.needsPadding()) {
+            announceLastScan();
+            deferred = new RoundRules.Deferred(rules.scanTime(), deferred.largeKeys());
+        }
         return new Round(
                 FollowRules.verdict(round),
                 round.scanned(),
                 round.time(),
                 source.keys().takeBusyTime(),
-                rules.deferred());
+                deferred);
+    }
+
+    private void announceLastScan() {
+        if (!lastScanAnnounced) {
+            lastScanAnnounced = true;
+            progress.note(
+                    "warning: clients of "
+                            + shard().address()
+                            + " may send BITFIELD, which can add zero bytes to a key without an announcement, so the pause includes another scan; --accept "
+                            + OmissionKind.BITFIELD_PADDING
+                            + " does without it");
+        }
     }
 
     @Override
@@ -188,6 +212,11 @@ final class ShardFollower implements Closeable {
         @Override
         public boolean takes(int database) {
             return pass.database(database) != Pass.LEFT_OUT;
+        }
+
+        @Override
+        public boolean needsPadding() {
+            return !pass.options().accepts(OmissionKind.BITFIELD_PADDING);
         }
 
         @Override

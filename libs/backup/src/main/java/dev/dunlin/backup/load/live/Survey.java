@@ -4,9 +4,10 @@ package dev.dunlin.backup.load.live;
 import dev.dunlin.backup.load.check.DryRunOutput;
 import dev.dunlin.backup.load.check.KeySample;
 import dev.dunlin.backup.load.model.ChosenSlots;
+import dev.dunlin.backup.load.model.CopyVerdict;
 import dev.dunlin.backup.load.model.LoadCounts;
 import dev.dunlin.backup.load.model.LoadOptions;
-import dev.dunlin.backup.load.model.Omissions;
+import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.backup.load.replay.Input;
 import dev.dunlin.backup.load.replay.Pass;
 import dev.dunlin.backup.load.replay.Replay;
@@ -85,7 +86,7 @@ public final class Survey {
                         null,
                         null,
                         ChosenSlots.ALL,
-                        true,
+                        Set.of(OmissionKind.MODULE_KEYS),
                         true,
                         true,
                         newerVersions);
@@ -123,7 +124,8 @@ public final class Survey {
                 var coverage = new ScanCoverage(source, progress);
                 read(SourceScan.download(source, budget, scratch, open, progress).inputs());
                 if (complete) {
-                    coverage.check(pass).ifPresent(this::note);
+                    coverage.check(pass);
+                    complete = !pass.tally().losses().has(OmissionKind.UNSCANNED_KEYS);
                 }
             } else {
                 read(ServerInput.download(source, scratch, open, progress));
@@ -213,13 +215,14 @@ public final class Survey {
     /// {@return what would be refused or lost, each with the next step}
     public List<String> obstacles() {
         List<String> all = new ArrayList<>(obstacles);
-        for (Omissions.Omission omission : pass.tally().omissions().all()) {
+        for (CopyVerdict.Item omission : pass.tally().leftOut()) {
             all.add(
-                    "Dunlin cannot store "
+                    "an import would lack "
                             + omission.text()
-                            + (omission.example().isEmpty()
-                                    ? "; an import leaves them out"
-                                    : "; import --skip-modules leaves them out"));
+                            + "; "
+                            + omission.kind().remedy()
+                            + ", or import with --accept "
+                            + omission.kind());
         }
         if (!indexes.isEmpty()) {
             all.add(

@@ -59,9 +59,13 @@ public record LoadCounts(
     }
 
     /// {@return all that was not copied exactly}
-    public List<String> leftOut() {
+    public List<CopyVerdict.Item> leftOut() {
         return Stream.concat(
-                        omissions.all().stream().map(Omissions.Omission::text),
+                        omissions.all().stream()
+                                .flatMap(each ->
+                                        Stream.ofNullable(each.kind())
+                                                .map(kind ->
+                                                        new CopyVerdict.Item(kind, each.text()))),
                         losses.all().stream())
                 .toList();
     }

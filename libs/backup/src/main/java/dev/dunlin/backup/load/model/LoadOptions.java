@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load.model;
 
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// What the user has chosen for a restore or an import.
@@ -8,8 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// @param database the only database to take, which becomes database 0; null for all
 /// @param keys the only keys of snapshots to take, and then no functions; null for all
 /// @param slots the only slots to change; unless that is all of them, no functions are taken
-/// @param skipModules whether values and commands of modules that Dunlin lacks are left out instead
-///     of refused
+/// @param accepted the omissions that neither refuse the load nor make it fail
 /// @param skipMemoryCheck whether data that seems too large for the target gets a warning instead
 ///     of a refusal
 /// @param newerVersions whether RDB versions that are newer than all known ones are tried, whatever the target says
@@ -18,32 +18,34 @@ public record LoadOptions(
         @Nullable Integer database,
         @Nullable KeyPattern keys,
         ChosenSlots slots,
-        boolean skipModules,
+        Set<OmissionKind> accepted,
         boolean skipMemoryCheck,
         boolean dryRun,
         boolean newerVersions) {
     /// {@return options that take everything}
     public static LoadOptions ofAll(Existing existing, boolean skipMemoryCheck) {
         return new LoadOptions(
-                existing, null, null, ChosenSlots.ALL, false, skipMemoryCheck, false, false);
+                existing, null, null, ChosenSlots.ALL, Set.of(), skipMemoryCheck, false, false);
     }
 
     public LoadOptions asDryRun() {
         return new LoadOptions(
-                existing, database, keys, slots, skipModules, skipMemoryCheck, true, newerVersions);
+                existing, database, keys, slots, accepted, skipMemoryCheck, true, newerVersions);
     }
 
     /// {@return the same options for these keys only, and without functions}
     public LoadOptions withKeys(KeyPattern only) {
         return new LoadOptions(
-                existing,
-                database,
-                only,
-                slots,
-                skipModules,
-                skipMemoryCheck,
-                dryRun,
-                newerVersions);
+                existing, database, only, slots, accepted, skipMemoryCheck, dryRun, newerVersions);
+    }
+
+    public LoadOptions accepting(Set<OmissionKind> kinds) {
+        return new LoadOptions(
+                existing, database, keys, slots, kinds, skipMemoryCheck, dryRun, newerVersions);
+    }
+
+    public boolean accepts(OmissionKind kind) {
+        return accepted.contains(kind);
     }
 
     /// {@return whether the target's keys stay, so that its clients keep working}

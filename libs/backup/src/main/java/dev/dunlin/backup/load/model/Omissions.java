@@ -5,47 +5,52 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/// What a load leaves out because the target cannot store it, by kind. All other differences are [LoadLosses].
+/// The omissions that are counted instead of named, because the target cannot take any of their sort. All others are [LoadLosses].
 ///
 /// Thread: any.
 public final class Omissions {
-    /// The data chooses the names of kinds.
-    private static final int KINDS_MAX = 100;
+    /// The data chooses the names of sorts.
+    private static final int SORTS_MAX = 100;
 
-    /// @param what a plural, such as "search indexes"
-    /// @param example a key or a command; empty if the count means nothing
-    public record Omission(String what, long count, String example) {
+    /// @param kind null if the data ends up the same, so that a warning is enough
+    /// @param what such as "keys of the module type X"
+    /// @param example a key or a command
+    public record Omission(@Nullable OmissionKind kind, String what, long count, String example) {
         public String text() {
-            return example.isEmpty() ? what : what + " (" + count + ", such as " + example + ")";
+            return what + " (" + count + ", such as " + example + ")";
         }
     }
 
-    private final Map<String, Omission> byKind = new LinkedHashMap<>();
-    private final Consumer<String> onNewKind;
+    private final Map<String, Omission> bySort = new LinkedHashMap<>();
+    private final Consumer<String> onNewSort;
 
-    Omissions(Consumer<String> onNewKind) {
-        this.onNewKind = onNewKind;
+    Omissions(Consumer<String> onNewSort) {
+        this.onNewSort = onNewSort;
     }
 
-    public synchronized void add(String what, String example) {
-        String kind = byKind.size() < KINDS_MAX || byKind.containsKey(what) ? what : "other data";
-        Omission before = byKind.get(kind);
-        byKind.put(
-                kind,
+    public synchronized void add(@Nullable OmissionKind kind, String what, String example) {
+        String sort =
+                kind == null || bySort.size() < SORTS_MAX || bySort.containsKey(what)
+                        ? what
+                        : "other data";
+        Omission before = bySort.get(sort);
+        bySort.put(
+                sort,
                 before == null
-                        ? new Omission(kind, 1, example)
-                        : new Omission(kind, before.count + 1, before.example));
+                        ? new Omission(kind, sort, 1, example)
+                        : new Omission(kind, sort, before.count + 1, before.example));
         if (before == null) {
-            onNewKind.accept(kind);
+            onNewSort.accept(sort);
         }
     }
 
     public synchronized boolean has(String what) {
-        return byKind.containsKey(what);
+        return bySort.containsKey(what);
     }
 
     public synchronized List<Omission> all() {
-        return List.copyOf(byKind.values());
+        return List.copyOf(bySort.values());
     }
 }

@@ -3,7 +3,7 @@ package dev.dunlin.backup.load.replay;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.backup.load.model.LoadLosses;
+import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.BlockInput;
 import dev.dunlin.backup.run.GzipInput;
@@ -242,7 +242,7 @@ public final class FileInput implements Input {
                                     : new ByteRange(0, part.bytes());
                     if (block.markRedisJson(ofRedis) && !warnedOfJson) {
                         warnedOfJson = true;
-                        log.lose(LoadLosses.Kind.JSON_RESULTS);
+                        log.lose(OmissionKind.JSON_RESULTS);
                         progress.note("warning: " + path + " " + RedisJsonMark.WARNING);
                     }
                     while (block.nextCommand()) {
@@ -269,7 +269,7 @@ public final class FileInput implements Input {
                 throw damaged(part.path(), "it ends within a command");
             }
             warned = true;
-            log.lose(LoadLosses.Kind.LAST_COMMAND);
+            log.lose(OmissionKind.LAST_COMMAND);
             progress.note(
                     "warning: "
                             + part.path()

@@ -4,8 +4,8 @@ package dev.dunlin.backup.load.replay;
 import static dev.dunlin.base.advice.Advice.clusterctl;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.backup.load.model.LoadLosses;
 import dev.dunlin.backup.load.model.LoadOptions;
+import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.backup.load.write.Output;
 import dev.dunlin.backup.load.write.TargetFlushes;
 import dev.dunlin.backup.log.CommandText;
@@ -67,7 +67,7 @@ public final class LogReplay {
     }
 
     /// Says that the result of this input may differ from that on its source.
-    void lose(LoadLosses.Kind kind) {
+    void lose(OmissionKind kind) {
         pass.tally().losses().add(kind, input.name());
     }
 
@@ -175,13 +175,14 @@ public final class LogReplay {
             default -> {
                 if (database == Pass.LEFT_OUT) {
                     pass.tally().skipped().increment();
-                } else if (pass.options().skipModules()
+                } else if (pass.options().accepts(OmissionKind.MODULE_KEYS)
                         && name.contains(".")
                         && !pass.target().hasCommand(name)) {
                     pass.tally().skipped().increment();
                     pass.tally()
                             .omissions()
                             .add(
+                                    OmissionKind.MODULE_KEYS,
                                     "commands that begin with "
                                             + CommandText.shown(
                                                     name.substring(0, name.indexOf('.') + 1)

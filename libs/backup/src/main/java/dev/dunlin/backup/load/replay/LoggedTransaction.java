@@ -75,6 +75,7 @@ final class LoggedTransaction {
                 pass.tally()
                         .omissions()
                         .add(
+                                null,
                                 "the atomicity of writes to several slots, which the target gets slot by slot",
                                 CommandText.shown(writes.getFirst().command()));
             }

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load.replay;
 
+import dev.dunlin.backup.load.model.KeyCount;
 import dev.dunlin.backup.load.model.LoadCounts;
 import dev.dunlin.backup.load.model.LoadOptions;
+import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.backup.load.write.DeferredExpiry;
 import dev.dunlin.backup.load.write.Target;
+import dev.dunlin.backup.log.CommandText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +50,12 @@ public record Pass(
 
     /// {@return the command as the target must get it}
     List<byte[]> timed(List<byte[]> command) {
+        if (held != null && held.misses(command)) {
+            tally.losses()
+                    .add(
+                            OmissionKind.EARLY_FIELD_EXPIRY,
+                            CommandText.escaped(command.get(1), KeyCount.NAME_BYTES_MAX));
+        }
         return held == null ? command : held.hold(command, System.currentTimeMillis());
     }
 }

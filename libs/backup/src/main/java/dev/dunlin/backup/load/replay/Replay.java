@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.backup.load.model.KeyCount;
 import dev.dunlin.backup.load.model.LoadLosses;
+import dev.dunlin.backup.load.model.OmissionKind;
+import dev.dunlin.backup.load.write.DeferredExpiry;
 import dev.dunlin.backup.load.write.KeyWriter;
 import dev.dunlin.backup.load.write.Output;
 import dev.dunlin.backup.load.write.Target;
@@ -82,10 +84,10 @@ public final class Replay {
                         pass.target()::hasCommand,
                         pass.target()::requestLimit,
                         WHOLE_STREAM_BYTES_MAX,
-                        () -> lose(LoadLosses.Kind.PENDING_ENTRIES, presentKey));
+                        () -> lose(OmissionKind.PENDING_ENTRIES, presentKey));
     }
 
-    private void lose(LoadLosses.Kind kind, byte[] key) {
+    private void lose(OmissionKind kind, byte[] key) {
         pass.tally().losses().add(kind, CommandText.escaped(key, KeyCount.NAME_BYTES_MAX));
     }
 
@@ -122,7 +124,7 @@ public final class Replay {
                         new RdbLimits(
                                 RdbLimits.STRING_BYTES_MAX, Integer.MAX_VALUE, verify, newer));
         reader.onRepair(repair -> {
-            lose(LoadLosses.Kind.REPAIRS, repair.key());
+            lose(OmissionKind.REPAIRS, repair.key());
             pass.tally().onRepair().accept(repair);
         });
         reader.keepPayloads(ValueRebuild.PAYLOAD_BYTES_MAX);
@@ -135,7 +137,8 @@ public final class Replay {
                     entries++;
                     entry(entry, reader);
                 }
-                case RdbRecord.Function _ when !pass.options().takesFunctions() -> {}
+                case RdbRecord.Function _, RdbRecord.ModuleAux _
+                        when !pass.options().takesFunctions() -> {}
                 case RdbRecord.Function(byte[] source) ->
                         out.sendToAll(
                                 0, ValueCommands.words("FUNCTION", "LOAD", "REPLACE", source));
@@ -170,7 +173,8 @@ public final class Replay {
                     }
                     return reader.offset();
                 }
-                case RdbRecord.ModuleAux aux -> pass.tally().omissions().add(aux.description(), "");
+                case RdbRecord.ModuleAux aux ->
+                        pass.tally().losses().add(OmissionKind.MODULE_DATA, aux.description());
                 case RdbRecord.Aux _, RdbRecord.SelectDb _, RdbRecord.ResizeDb _ -> {}
             }
         }
@@ -193,11 +197,14 @@ public final class Replay {
             return;
         }
         String module = missingModule(entry.value());
-        if (module != null && pass.options().skipModules()) {
+        if (module != null && pass.options().accepts(OmissionKind.MODULE_KEYS)) {
             pass.tally().skipped().increment();
             pass.tally()
                     .omissions()
-                    .add("keys of the module type " + module, CommandText.shown(key));
+                    .add(
+                            OmissionKind.MODULE_KEYS,
+                            "keys of the module type " + module,
+                            CommandText.shown(key));
             return;
         }
         boolean expired = expires && entry.expireAtMs() < System.currentTimeMillis();
@@ -207,6 +214,9 @@ public final class Replay {
         }
         if (!expired) {
             out.key(database, slot, key);
+        }
+        if (DeferredExpiry.isShifted(entry.expireAtMs())) {
+            lose(OmissionKind.SHIFTED_TTLS, key);
         }
         if (out.isDryRun() && entry.value() instanceof RdbValue.Json document) {
             requireLoadable(key, document);
@@ -297,10 +307,13 @@ public final class Replay {
                     "upgrade the target, or delete the key on the source");
         }
         List<byte[]> words = ValueCommands.arrays(command);
-        if (name.equals("HPEXPIREAT")
-                && Long.parseLong(CommandText.word(words, 2)) > FIELD_TIME_MAX_MS) {
-            lose(LoadLosses.Kind.LATE_FIELD_TTLS, presentKey);
+        long fieldTimeMs =
+                name.equals("HPEXPIREAT") ? Long.parseLong(CommandText.word(words, 2)) : 0;
+        if (fieldTimeMs > FIELD_TIME_MAX_MS) {
+            lose(OmissionKind.LATE_FIELD_TTLS, presentKey);
             words.set(2, Long.toString(FIELD_TIME_MAX_MS).getBytes(US_ASCII));
+        } else if (DeferredExpiry.isShifted(fieldTimeMs)) {
+            lose(OmissionKind.SHIFTED_TTLS, presentKey);
         }
         keys.send(pass.timed(words));
     }

@@ -2,8 +2,8 @@
 package dev.dunlin.backup.load.scan;
 
 import dev.dunlin.backup.load.model.LoadLosses;
+import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.backup.load.replay.Pass;
-import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Link;
@@ -13,7 +13,6 @@ import dev.dunlin.backup.server.Shard;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /// Finds what a source has but does not show to a scan. Behind a service's proxy, SCAN may cover only one of several shards.
 ///
@@ -47,33 +46,32 @@ public final class ScanCoverage {
                         && ScanCoverageRules.hidesFunctions(info, refusal.text()));
     }
 
-    /// Adds what the scan lacks to the losses. {@return the error for the user, if that includes keys}
+    /// Adds what the scan lacks to the losses.
     ///
     /// @param trial has read the result of the scan
-    public Optional<BackupException> check(Pass trial) throws IOException {
+    public void check(Pass trial) throws IOException {
         LoadLosses losses = trial.tally().losses();
         long reported = 0;
         for (Server server : servers) {
             reported += keys(server.info, trial);
             if (server.hidesFunctions && trial.options().takesFunctions()) {
-                losses.add(LoadLosses.Kind.HIDDEN_FUNCTIONS, server.shard.address().toString());
+                losses.add(OmissionKind.HIDDEN_FUNCTIONS, server.shard.address().toString());
             }
         }
         if (!ScanCoverageRules.isFarFewer(trial.tally().entries().sum(), reported)) {
-            return Optional.empty();
+            return;
         }
         // Short-lived keys vanish between SCAN and DUMP, so only the number of names proves it.
         progress.begin("counting the keys of the source", 0);
-        List<BackupException> gaps = new ArrayList<>();
+
         for (Shard shard : source.withRetries(progress, source::shards)) {
             try (Link link = source.connect(shard.address())) {
-                recount(link, trial).ifPresent(gaps::add);
+                recount(link, trial);
             }
         }
-        return gaps.stream().findFirst();
     }
 
-    private static Optional<BackupException> recount(Link link, Pass trial) throws IOException {
+    private static void recount(Link link, Pass trial) throws IOException {
         ServerInfo before = link.info();
         long found = 0;
         for (int database : databases(before, trial)) {
@@ -81,20 +79,18 @@ public final class ScanCoverage {
         }
         long reported = Math.min(keys(before, trial), keys(link.info(), trial));
         if (!ScanCoverageRules.isFarFewer(found, reported)) {
-            return Optional.empty();
+            return;
         }
-        trial.tally().losses().add(LoadLosses.Kind.UNSCANNED_KEYS, link.address().toString());
-        return Optional.of(
-                new BackupException(
-                        BackupException.Kind.PRECONDITION,
-                        "SCAN at "
-                                + link.address()
+        trial.tally()
+                .losses()
+                .add(
+                        OmissionKind.UNSCANNED_KEYS,
+                        link.address()
                                 + " returns only "
                                 + found
                                 + " of its "
                                 + reported
-                                + " keys, perhaps because a proxy scans one of several shards",
-                        "name an address that shows the shards in CLUSTER NODES, or import the RDB files that the service exports"));
+                                + " keys");
     }
 
     /// Some services have no SELECT, and database 0 comes first.

@@ -4,17 +4,15 @@ package dev.dunlin.backup.load.scan;
 import static java.util.stream.Collectors.toSet;
 
 import dev.dunlin.backup.follow.Counters;
+import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.ServerInfo;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 
 /// Decides from INFO whether a server can be scanned, and whether the copy is exact.
 public final class ScanRules {
-    /// What the user is told of a copy that may not be exact.
-    private static final String MAY_MISS =
-            "the copy can lack new and renamed keys, keep deleted keys, and have old values or a part of a"
-                    + " transaction";
-
     /// A save resets this counter. The replication offset would not do, because pings advance it.
     private static final String CHANGES = "rdb_changes_since_last_save";
 
@@ -67,24 +65,16 @@ public final class ScanRules {
         return called.contains(Counters.Kind.UNKNOWN) ? Verdict.UNKNOWN : Verdict.EXACT;
     }
 
-    /// {@return what the user is told at the end of a scan}
-    public static String explain(Verdict verdict, String server) {
-        return switch (verdict) {
-            case EXACT ->
-                    "the source has counted no write during the scan; later writes are not copied";
-            case INEXACT ->
-                    "warning: "
-                            + server
-                            + " was written to during the scan, so "
-                            + MAY_MISS
-                            + ". For an exact copy, import again with --flush, and either stop the writers first or add --follow";
-            case UNKNOWN ->
-                    "warning: "
-                            + server
-                            + " does not show whether it was written to during the scan. If it was, "
-                            + MAY_MISS
-                            + ". The copy is exact if all writers had stopped";
-        };
+    /// {@return what a copy may lack that was made between these moments, besides the writes of its [#verdict]}
+    static List<OmissionKind> silentChanges(Counters before, Counters after) {
+        List<OmissionKind> kinds = new ArrayList<>();
+        if (after.hasEvictedSince(before)) {
+            kinds.add(OmissionKind.SOURCE_EVICTIONS);
+        }
+        if (after.calls(Counters.BITFIELD) != before.calls(Counters.BITFIELD)) {
+            kinds.add(OmissionKind.BITFIELD_PADDING);
+        }
+        return kinds;
     }
 
     static boolean hasFunctions(ServerInfo info) {

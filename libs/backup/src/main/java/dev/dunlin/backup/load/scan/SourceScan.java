@@ -2,6 +2,7 @@
 package dev.dunlin.backup.load.scan;
 
 import dev.dunlin.backup.follow.Counters;
+import dev.dunlin.backup.load.model.LoadLosses;
 import dev.dunlin.backup.load.replay.PayloadSpool;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
@@ -19,8 +20,8 @@ import java.util.List;
 /// One scan of all primaries of a source that forbids replication.
 ///
 /// @param inputs one for each shard
-/// @param server the primary with the worst verdict
-public record SourceScan(List<PayloadSpool> inputs, Verdict verdict, String server) {
+/// @param losses what the source has changed meanwhile
+public record SourceScan(List<PayloadSpool> inputs, LoadLosses losses) {
     public static final int SHARDS_AT_ONCE = 8;
 
     private record Part(
@@ -53,16 +54,14 @@ public record SourceScan(List<PayloadSpool> inputs, Verdict verdict, String serv
         source.redial(progress::note);
         // The keys of a slot that has moved may have been missed on both sides.
         source.requireUnchanged(shards);
-        var scan = new SourceScan(parts.stream().map(Part::spool).toList(), Verdict.EXACT, "");
+        var losses = new LoadLosses();
         for (Part part : parts) {
-            Verdict verdict =
-                    ScanRules.verdict(
-                            part.before, source.ask(part.shard.address(), part.reader::read));
-            if (verdict.compareTo(scan.verdict) > 0) {
-                scan = new SourceScan(scan.inputs, verdict, part.spool.name());
-            }
+            String server = part.shard.address().toString();
+            Counters after = source.ask(part.shard.address(), part.reader::read);
+            ScanRules.verdict(part.before, after).addTo(losses, server);
+            ScanRules.silentChanges(part.before, after).forEach(kind -> losses.add(kind, server));
         }
-        return scan;
+        return new SourceScan(parts.stream().map(Part::spool).toList(), losses);
     }
 
     private static byte[] download(Part part, Servers source, ReadBudget budget, Progress progress)

@@ -4,6 +4,7 @@ package dev.dunlin.backup.load.write;
 import dev.dunlin.backup.log.CommandText;
 import dev.dunlin.formats.rdb.ValueCommands;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /// Keeps keys and fields from expiring while an import replays a log of writes.
@@ -24,6 +25,9 @@ public final class DeferredExpiry {
     /// Expiry times from this one on, in the year 2248, are not deferred.
     static final long FAR_MS = 1L << 43;
 
+    /// The first byte of the payload of a hash with field TTLs, in Redis and Valkey.
+    private static final Set<Integer> TIMED_HASH_TYPES = Set.of(22, 23, 24, 25);
+
     private final boolean shifts;
     private volatile boolean keys;
     private volatile boolean fields;
@@ -34,7 +38,20 @@ public final class DeferredExpiry {
 
     /// {@return an expiry time without the shift, if it has one}
     public static long real(long timeMs) {
-        return timeMs >= SHIFT_MS && timeMs < SHIFT_MS + FAR_MS ? timeMs - SHIFT_MS : timeMs;
+        return isShifted(timeMs) ? timeMs - SHIFT_MS : timeMs;
+    }
+
+    public static boolean isShifted(long timeMs) {
+        return timeMs >= SHIFT_MS && timeMs < SHIFT_MS + FAR_MS;
+    }
+
+    /// {@return whether a command has field TTLs that [#hold] should shift, but cannot reach}
+    public boolean misses(List<byte[]> command) {
+        return shifts
+                && CommandText.name(command).equals("RESTORE")
+                && command.size() > 3
+                && command.get(3).length > 0
+                && TIMED_HASH_TYPES.contains((int) command.get(3)[0]);
     }
 
     public boolean holdsAny() {

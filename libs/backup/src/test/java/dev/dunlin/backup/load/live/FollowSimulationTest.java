@@ -99,7 +99,9 @@ class FollowSimulationTest {
                     source.idle(quietSteps);
                     Optional<Round> confirming = round(Scope.CONFIRMING);
                     if (confirming.isPresent()) {
-                        return FollowRules.verdict(confirming.orElseThrow());
+                        return rules().mayLackPadding()
+                                ? Verdict.INEXACT
+                                : FollowRules.verdict(confirming.orElseThrow());
                     }
                 }
             }
@@ -125,6 +127,11 @@ class FollowSimulationTest {
         @Override
         public boolean takes(int database) {
             return database != leftOut;
+        }
+
+        @Override
+        public boolean needsPadding() {
+            return true;
         }
 
         @Override

@@ -38,6 +38,8 @@ final class SimulatedPrimary implements RoundRules.Source {
         MOVE,
         RENAME,
         CHANGE_SILENTLY,
+        /// Creates or extends a key, and counts no change.
+        FAILED_BITFIELD,
         FLUSH_DB,
         FLUSH_ALL,
         SWAP_DB,
@@ -196,6 +198,17 @@ final class SimulatedPrimary implements RoundRules.Source {
                     keys.put(name, new Value(++versions, old.bytes, true, old.expiresNs));
                     count("xack");
                 }
+            }
+            case FAILED_BITFIELD -> {
+                keys.put(
+                        name,
+                        new Value(
+                                ++versions,
+                                10,
+                                false,
+                                old == null ? Long.MAX_VALUE : old.expiresNs));
+                calls.merge(Counters.BITFIELD, 1L, Long::sum);
+                writtenSinceCounters = true;
             }
             case FLUSH_DB, FLUSH_ALL -> {
                 (event == Event.FLUSH_DB ? List.of(keys) : databases).forEach(Map::clear);
