@@ -63,6 +63,9 @@ class PackagesIT {
                                 .formatted(Ports.free()));
 
         assertThat(temp.resolve("data/dump.rdb")).isNotEmptyFile();
+        assertThat(temp.resolve("data/appendonlydir/appendonly.aof.1.incr.aof"))
+                .content()
+                .contains("greeting");
     }
 
     @Test

@@ -11,6 +11,7 @@ import dev.dunlin.node.config.CommandLine;
 import dev.dunlin.node.config.ConfigException;
 import dev.dunlin.node.config.ConfigFile;
 import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.ImageDefaults;
 import dev.dunlin.node.config.ProcessDirectives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
@@ -117,6 +118,9 @@ public final class Main {
             }
             openLog(settings);
             warnOfSecrets(words, settings);
+            if (Boolean.getBoolean(ImageDefaults.PROPERTY)) {
+                ImageDefaults.apply(line, readsInput(words));
+            }
             shareMemory(limit, line.each());
             return new NodeProcess(line).run();
         } catch (ConfigException e) {
