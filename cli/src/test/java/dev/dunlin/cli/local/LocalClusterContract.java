@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -215,6 +216,10 @@ abstract class LocalClusterContract {
             assertThat(client.call("WAIT", 1, 20_000)).isEqualTo("1");
         }
         kill(cluster.state().hostOf(Integer.parseInt(port(primary))).orElseThrow());
+        // With an append-only file that is as new as its replica's data, it could keep its role.
+        Files.move(
+                cluster.directory().resolve("node-" + port(primary)).resolve("appendonlydir"),
+                temp.resolve(key));
         if (late) {
             await("the replica takes over", () -> cluster.roleOf(replica).equals("primary"));
         }
