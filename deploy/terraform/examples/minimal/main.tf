@@ -24,10 +24,6 @@ module "dunlin" {
   shards    = 3
   replicas  = 1
   wait      = true
-
-  redis_config = {
-    maxmemory-policy = "allkeys-lru"
-  }
 }
 
 output "endpoint" {
