@@ -53,7 +53,7 @@ port: 6379
 # Pods notice a changed Secret without a restart. Turning `auth` or `tls` on or off in a running cluster needs a restart of all nodes at once.
 auth:
   # -- Whether clients need a password and nodes a secret for the cluster bus: true, false or auto. With auto, a new cluster gets both and an
-  # -- existing one stays as it is. `helm template` and Argo CD cannot tell which it is: there, auto means NO PASSWORD without `existingSecret`.
+  # -- existing one stays as it is. `helm template` and Argo CD cannot tell which it is, so they need `existingSecret`, or false.
   enabled: auto
   # -- A Secret with the two keys below; empty means that the chart makes one with random values, whose name ends in -auth.
   existingSecret: ""
@@ -379,8 +379,10 @@ activeCheck:
   sourceRanges: []
 
 topology:
-  # -- Keep pods of one shard on different machines: required, preferred or none. Unless it is none, all pods are spread where possible.
-  hostAntiAffinity: preferred
+  # -- Keep pods of one shard on different machines: required, balanced, preferred, none or auto. With balanced, they share a machine only if every
+  # -- machine has one of them. auto means balanced for a release that `helm install` creates on new volumes, and preferred for all others.
+  # -- Unless it is none, all pods are spread where possible.
+  hostAntiAffinity: auto
   # -- Spread the pods of one shard over zones: required, preferred or none. Unless it is none, all pods are spread where possible.
   zoneSpread: preferred
 

@@ -250,6 +250,8 @@ http-port {{ include "dunlin.httpPort" . }}
 protected-mode no
 dir /data
 maxmemory {{ include "dunlin.maxmemory" . }}
+# Without any persistence, the dump of a full sync would bring back deleted keys.
+rdb-del-sync-files yes
 appendonly {{ ternary "yes" "no" (and .Values.persistence.enabled (default false .Values.persistence.appendonly)) }}
 {{- if and (include "dunlin.lossless" .) (not (hasKey (.Values.cluster.config | default dict) "appendfsync")) }}
 appendfsync always

@@ -20,8 +20,8 @@ Defaults are repeated here: after `helm upgrade --reuse-values` from an older ch
 {{- $on = true -}}
 {{- else if include "dunlin.runningSecurity" . -}}
 {{- $on = contains "password" (include "dunlin.runningSecurity" .) -}}
-{{- else if not (pick $config "requirepass" "user" "aclfile") -}}
-{{- $on = include "dunlin.canAsk" . -}}
+{{- else -}}
+{{- $on = not (pick $config "requirepass" "user" "aclfile") -}}
 {{- end -}}
 {{- $_ := set . "dunlinAuth" $on -}}
 {{- end -}}

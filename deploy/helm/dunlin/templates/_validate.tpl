@@ -44,10 +44,10 @@
 {{- $auth := .Values.auth | default dict -}}
 {{- $tls := .Values.tls | default dict -}}
 {{- $config := .Values.cluster.config | default dict -}}
-{{- if include "dunlin.auth" . -}}
-{{- if not (or $auth.existingSecret (include "dunlin.canAsk" .)) -}}
-{{- fail "Without access to Kubernetes, as in helm template and Argo CD, the chart would make a new password each time: set auth.existingSecret, or use --dry-run=server." -}}
+{{- if not (or $auth.existingSecret (eq (toString $auth.enabled) "false") (include "dunlin.canAsk" .)) -}}
+{{- fail (printf "Without access to Kubernetes, as in helm template and Argo CD, the chart can neither keep a generated password nor see whether the release has one. For a new release, set auth.existingSecret to a Secret with the keys %s and %s. For an existing release without a password, or with one in cluster.config, set auth.enabled=false, which keeps it as it is. If helm install has generated its password, set auth.existingSecret=%s-auth. To preview helm install or helm upgrade, use --dry-run=server." (include "dunlin.passwordKey" .) (include "dunlin.busSecretKey" .) (include "dunlin.fullname" .)) -}}
 {{- end -}}
+{{- if include "dunlin.auth" . -}}
 {{- range $directive, $_ := pick $config "requirepass" "requirepass-file" "masterauth" "primaryauth" "masterauth-file" "cluster-bus-secret-file" -}}
 {{- fail (printf "cluster.config.%s conflicts with the Secret %s: remove it, or set auth.enabled=false." $directive (include "dunlin.authSecret" $)) -}}
 {{- end -}}

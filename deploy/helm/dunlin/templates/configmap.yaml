@@ -17,6 +17,9 @@ metadata:
     {{- if include "dunlin.hasDatabases" . }}
     dunlin.io/databases: "yes"
     {{- end }}
+    {{- if include "dunlin.balanced" . }}
+    dunlin.io/balanced: "yes"
+    {{- end }}
     {{- include "dunlin.keep" . | trim | nindent 4 }}
 data:
   redis.conf: |

@@ -75,16 +75,14 @@ spec:
             {{- include "dunlin.spread" (dict "root" . "shard" $shard "key" "topology.kubernetes.io/zone") | trim | nindent 12 }}
             {{- end }}
       {{- end }}
-      {{- if ne .Values.topology.zoneSpread "none" }}
+      {{- if or (ne .Values.topology.zoneSpread "none") (include "dunlin.balanced" .) }}
       topologySpreadConstraints:
-        - maxSkew: 1
-          topologyKey: topology.kubernetes.io/zone
-          whenUnsatisfiable: {{ eq .Values.topology.zoneSpread "required" | ternary "DoNotSchedule" "ScheduleAnyway" }}
-          nodeTaintsPolicy: Honor
-          labelSelector:
-            matchLabels:
-              {{- include "dunlin.selector" . | nindent 14 }}
-              dunlin.io/shard: {{ $shard | quote }}
+        {{- if ne .Values.topology.zoneSpread "none" }}
+        {{- include "dunlin.spreadConstraint" (dict "root" . "shard" $shard "key" "topology.kubernetes.io/zone" "required" (eq .Values.topology.zoneSpread "required")) | nindent 8 }}
+        {{- end }}
+        {{- if include "dunlin.balanced" . }}
+        {{- include "dunlin.spreadConstraint" (dict "root" . "shard" $shard "key" "kubernetes.io/hostname" "required" true) | nindent 8 }}
+        {{- end }}
       {{- end }}
       containers:
         - name: node

@@ -126,7 +126,8 @@ class ChartBudgetTest {
         var kubernetes = new Namespace(helm(3, 1).render());
         List<HasMetadata> first = kubernetes.release;
 
-        kubernetes.upgrade(helm(3, 1).withoutLookups().render());
+        kubernetes.upgrade(
+                helm(3, 1).withoutLookups().set("auth.existingSecret", "login").render());
         assertSafe(kubernetes.all(PodDisruptionBudget.class), kubernetes.shards());
 
         kubernetes.apply(first);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.ArrayList;
@@ -62,6 +63,57 @@ class ChartPlacementTest {
         List<StatefulSet> shards = helm().render().shards();
 
         schedule(shards, List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>()), key);
+    }
+
+    @Test
+    void givenANewRelease_whenInstalledAndUpgraded_thenAShardsPodsMustBeBalancedOverTheMachines() {
+        for (HelmTemplate helm :
+                List.of(
+                        helm(),
+                        upgrade(helm()),
+                        helm().set("topology.zoneSpread", "none"),
+                        argoCd().set("topology.hostAntiAffinity", "balanced"))) {
+            assertThat(machineConstraints(helm))
+                    .singleElement()
+                    .satisfies(constraint -> {
+                        assertThat(constraint.getWhenUnsatisfiable()).isEqualTo("DoNotSchedule");
+                        assertThat(constraint.getMaxSkew()).isOne();
+                        assertThat(constraint.getMinDomains()).as("one machine fits").isNull();
+                        assertThat(constraint.getNodeTaintsPolicy()).isEqualTo("Honor");
+                        assertThat(constraint.getLabelSelector().getMatchLabels())
+                                .containsEntry("dunlin.io/shard", "2");
+                    });
+        }
+    }
+
+    @Test
+    void givenVolumesThatMayShareAMachine_whenRendered_thenNoConstraintCanBlockTheirPods() {
+        HelmTemplate earlier = helm().set("topology.hostAntiAffinity", "preferred");
+        var leftVolume =
+                Map.of(
+                        "/api/v1/namespaces/shop/persistentvolumeclaims/data-orders-db-dunlin-shard-0-0",
+                        """
+                        {"apiVersion":"v1","kind":"PersistentVolumeClaim","metadata":{"name":"data"}}
+                        """);
+
+        for (HelmTemplate helm :
+                List.of(
+                        upgrade(earlier),
+                        upgrade(upgrade(earlier)),
+                        helm().given(leftVolume),
+                        argoCd())) {
+            assertThat(machineConstraints(helm)).isEmpty();
+        }
+    }
+
+    private static HelmTemplate argoCd() {
+        return helm().withoutLookups().set("auth.existingSecret", "login");
+    }
+
+    private static List<TopologySpreadConstraint> machineConstraints(HelmTemplate helm) {
+        return Chart.pod(helm.render().shards().getLast()).getTopologySpreadConstraints().stream()
+                .filter(constraint -> constraint.getTopologyKey().equals(HOST))
+                .toList();
     }
 
     /// Tries every next pod at every best place. As in the scheduler, the preferences of the pods that are there count too.

@@ -4,7 +4,6 @@ package dev.dunlin.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.marcnuri.helm.DryRun;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
@@ -140,7 +139,8 @@ class ChartPortsTest {
                 .hasMessageContaining("set external.domain");
         helm.set("external.domain", "db.example.com");
         assertThat(helm.call()).as("the chart makes a password").contains("kind: Secret");
-        assertThatThrownBy(() -> helm.notes(DryRun.CLIENT))
+        Chart open = Chart.helm("default.yaml").set("auth.enabled", false).render();
+        assertThatThrownBy(helm.given(open.stored())::call)
                 .hasMessageContaining("auth.enabled=false if you mean that");
         assertThat(helm.set("auth.enabled", false).call())
                 .contains(

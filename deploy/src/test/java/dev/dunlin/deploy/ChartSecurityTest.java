@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.marcnuri.helm.DryRun;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,11 +74,17 @@ class ChartSecurityTest {
     }
 
     @Test
-    void givenNoKubernetesToAsk_whenRendered_thenNothingIsRandom() throws IOException {
-        assertThat(helm.notes(DryRun.CLIENT)).contains("there is no password");
-        assertThatThrownBy(() -> helm.set("auth.enabled", true).notes(DryRun.CLIENT))
-                .hasMessageContaining("set auth.existingSecret");
+    void givenNoKubernetesToAsk_whenRendered_thenTheUserMustChooseASecretOrNoPassword()
+            throws IOException {
+        for (Object enabled : List.of("auto", true)) {
+            assertThatThrownBy(() -> helm.set("auth.enabled", enabled).notes(DryRun.CLIENT))
+                    .hasMessageContaining("For a new release, set auth.existingSecret")
+                    .hasMessageContaining("set auth.enabled=false, which keeps it as it is");
+        }
+        assertThat(helm.set("auth.enabled", false).notes(DryRun.CLIENT))
+                .contains("there is no password");
 
+        helm.set("auth.enabled", "auto");
         helm.set("auth.existingSecret", "login");
 
         assertThat(helm.notes(DryRun.CLIENT))
