@@ -8,25 +8,51 @@ import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.feed.FeedReport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
 
 /// What protects the acknowledged writes of a shard. A standby has its own settings, so a switchover may weaken that.
 ///
 /// Pure.
 ///
 /// @param syncsToDisk whether a reply waits for the disk. Only lossless shards report that
+/// @param fsync `appendfsync`
 /// @param copiesMin how many nodes must have a write in lossless mode
 record DurabilitySettings(
         boolean lossless,
         boolean syncsToDisk,
         long copiesMin,
         boolean appendOnly,
+        Fsync fsync,
         boolean replicated) {
+    /// The values of `appendfsync`, the weakest first.
+    enum Fsync {
+        NO,
+        EVERYSEC,
+        ALWAYS;
+
+        /// A release that does not report the directive counts as having its default.
+        static Fsync of(ServerInfo info) {
+            return Stream.of(values())
+                    .filter(each ->
+                            info.text("directive_appendfsync")
+                                    .startsWith("now=" + each.word() + ","))
+                    .findAny()
+                    .orElse(EVERYSEC);
+        }
+
+        String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
     static DurabilitySettings of(FeedReport.Shape shape, ServerInfo info) {
         return new DurabilitySettings(
                 shape.lossless(),
                 info.text("durability_strength").equals("disk"),
                 Math.max(1, info.number("durability_min_copies")),
                 shape.appendOnly(),
+                Fsync.of(info),
                 shape.replicas() > 0);
     }
 
@@ -65,6 +91,15 @@ record DurabilitySettings(
                                     + " a power failure can lose acknowledged writes."
                                     + " Next: ",
                             clusterctl("durability lossless --strength disk")));
+        } else if (from.appendOnly && !to.syncsToDisk && to.fsync.compareTo(from.fsync) < 0) {
+            warnings.add(
+                    Advice.of(
+                            "the other cluster has appendfsync "
+                                    + from.fsync.word()
+                                    + ", and this one has "
+                                    + to.fsync.word()
+                                    + ": a power failure can lose more writes. Next: ",
+                            clusterctl("config set", "appendfsync=" + from.fsync.word())));
         }
         if (from.replicated && !to.replicated) {
             warnings.add(
@@ -82,6 +117,7 @@ record DurabilitySettings(
                 syncsToDisk && other.syncsToDisk,
                 Math.min(copiesMin, other.copiesMin),
                 appendOnly && other.appendOnly,
+                fsync.compareTo(other.fsync) < 0 ? fsync : other.fsync,
                 replicated && other.replicated);
     }
 }

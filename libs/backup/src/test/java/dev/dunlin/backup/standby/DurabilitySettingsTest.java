@@ -26,6 +26,12 @@ class DurabilitySettingsTest {
                         Map.of(
                                 "durability_strength",
                                 words.contains("disk") ? "disk" : "memory",
+                                "directive_appendfsync",
+                                "now="
+                                        + (words.contains("always")
+                                                ? "always"
+                                                : words.contains("never") ? "no" : "everysec")
+                                        + ",own=no",
                                 "durability_min_copies",
                                 words.contains("two") ? "2" : "1")));
     }
@@ -36,6 +42,8 @@ class DurabilitySettingsTest {
         "lossless two, lossless, --min-copies 2",
         "lossless aof disk, lossless aof, --strength disk",
         "aof, nothing, appendonly=yes",
+        "aof always, aof, appendfsync=always",
+        "aof, aof never, appendfsync=everysec",
         "replica, nothing, has none"
     })
     void givenOneWeakerShard_whenCompared_thenOnlyTheSwitchoverToItsClusterWarns(
