@@ -92,6 +92,36 @@ class PairMembersTest {
     }
 
     @Test
+    void givenAPairWithoutFiles_whenItsClustersCrash_thenEachKeepsItsRoleUntilItIsPromoted()
+            throws Exception {
+        int http = Ports.free();
+        TestServers east = cluster("--save", "").expectingDemotions();
+        TestServers west = cluster("--save", "", "--http-port", http);
+        try (Background first = follow(west, east)) {
+            awaitPair(first, west, east);
+        }
+
+        west.kill();
+        west.restart();
+        assertThatThrownBy(() -> west.run("SET a 1")).hasMessageContaining("READONLY");
+        assertThat(active(http)).isEqualTo(503);
+        assertThat(west.clusterctl(0, "standby", "status")).contains("is the standby");
+        // Such a follower enrolls no cluster.
+        try (Background second = follow(west, east, "--active")) {
+            awaitPair(second, west, east);
+        }
+
+        west.clusterctl(0, "standby", "promote", "--accept-data-loss");
+        follow(east, west, "--active").awaitOutput("this cluster has stepped down").close();
+        east.kill();
+        east.restart();
+        assertThatThrownBy(() -> east.run("SET a 1")).hasMessageContaining("READONLY");
+        assertThat(east.clusterctl(4, "standby", "end", "--yes")).contains("is not active");
+        east.clusterctl(0, "standby", "promote", "--accept-data-loss");
+        east.run("SET a 1");
+    }
+
+    @Test
     void givenAPair_whenAThirdClusterComes_thenItGetsThePlaceOnlyIfToldAndDemotesNothing()
             throws Exception {
         TestServers east = cluster();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.base.cluster.RoleRecord;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
 import java.util.List;
@@ -79,6 +80,9 @@ public sealed interface ClusterCommand {
 
     /// CLUSTER SETNAME. An empty `name` removes the cluster's name.
     record SetName(String name) implements ClusterCommand {}
+
+    /// This node's shard has got a role in a pair of clusters. It counts unless the cluster has a newer one.
+    record MergeRole(RoleRecord role) implements ClusterCommand {}
 
     /// CLUSTER BUMPEPOCH.
     record BumpEpoch() implements ClusterCommand {}

@@ -4,6 +4,7 @@ package dev.dunlin.clusterbus.model;
 import dev.dunlin.base.Invariant;
 import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.RoleRecord;
 import dev.dunlin.base.cluster.SlotSet;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// @param messages bus messages counted by type
 /// @param inSync the state of lossless mode in this node's shard
 /// @param identity null until the cluster has an id, and in a blank node
+/// @param role that of the cluster in a pair of clusters
 public record ClusterView(
         long asOfMs,
         NodeId myself,
@@ -41,7 +43,8 @@ public record ClusterView(
         long writesPausedUntilMs,
         MessageCounts messages,
         InSyncView inSync,
-        @Nullable ClusterIdentity identity) {
+        @Nullable ClusterIdentity identity,
+        RoleRecord role) {
     /// {@return this node}
     public NodeView me() {
         NodeView me = nodes.get(myself);

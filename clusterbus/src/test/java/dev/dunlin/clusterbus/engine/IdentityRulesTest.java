@@ -4,6 +4,7 @@ package dev.dunlin.clusterbus.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.cluster.ClusterIdentity;
+import dev.dunlin.base.cluster.RoleRecord;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.EngineHarness.Peer;
 import dev.dunlin.clusterbus.model.IdentityRecord;
@@ -42,6 +43,21 @@ class IdentityRulesTest {
         announces(2, OLDER);
         assertThat(harness.view.identity()).isEqualTo(OTHER);
         assertThat(harness.all(Effect.Persist.class).getLast().state().identity()).isEqualTo(OLDER);
+    }
+
+    @Test
+    void givenARole_whenAnEarlierReleaseRenamesTheCluster_thenNodesConfHasBoth() {
+        RoleRecord role = new RoleRecord(1, 1, 3, "p:standby:1:false");
+        IdentityRecord renamed = EngineHarness.IDENTITY.named("other", EngineHarness.START_MS);
+        announces(2, EngineHarness.IDENTITY.merging(role));
+
+        announces(3, renamed);
+
+        IdentityRecord stored = renamed.merging(role);
+        assertThat(harness.view.role()).isEqualTo(role);
+        assertThat(harness.all(Effect.Persist.class).getLast().state().identity())
+                .isEqualTo(stored);
+        assertThat(IdentityRecord.parse(stored.text() + ",later")).isEqualTo(stored);
     }
 
     @Test

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import dev.dunlin.base.cluster.Ids;
 import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.ClusterRole;
 import dev.dunlin.base.feed.FeedMarks;
 import dev.dunlin.base.feed.FeedNotes;
 import dev.dunlin.base.feed.FeedState;
@@ -74,6 +75,7 @@ public final class ChangeFeed {
     private final Settings settings;
     private final Host host;
     private final RandomGenerator random;
+    private final StoredRole storedRole;
 
     /// The slots that the target of a migration was asked to take.
     private SlotSet released = SlotSet.EMPTY;
@@ -108,6 +110,7 @@ public final class ChangeFeed {
         this.settings = settings;
         this.host = host;
         this.random = random;
+        this.storedRole = new StoredRole(host::member, data);
     }
 
     /// {@return the command that logs a mark}
@@ -154,6 +157,8 @@ public final class ChangeFeed {
         replication.keepForFollowers(data.isOn() ? backlogBytes() : 0);
         seenView = null;
         refresh();
+        storedRole.tick();
+        resumeAsStandby();
         // A shard that has keys is in use. It must not begin to wait when they are deleted.
         if (lacksRequiredRole()
                 && data.state().notes().answer().isSilence()
@@ -166,6 +171,32 @@ public final class ChangeFeed {
         if (data.isOn() && replication.asPrimary().acks().followers() > 0 && serves()) {
             markIdle();
         }
+    }
+
+    /// An emptied shard of a standby needs no follower to become a part of it again. It has no position, so its slots are copied.
+    ///
+    /// No other role is put into the log in this way, because a demoted shard counts as having all data of its demotion.
+    private void resumeAsStandby() {
+        Pairing role = clusterRole().pairing();
+        ClusterMember member = host.member();
+        if (role.role() == Pairing.Role.STANDBY
+                && data.state().pairing().equals(Pairing.NONE)
+                && keyspace.isEmpty()
+                && member != null
+                && member.leadsSlots()
+                && serves()) {
+            pair(role, StandbyPosition.NONE);
+            log.publish();
+        }
+    }
+
+    public ClusterRole clusterRole() {
+        return storedRole.refresh();
+    }
+
+    /// {@return whether the cluster is a standby, or was demoted or fenced}
+    public boolean refusesWrites() {
+        return clusterRole().enforcedOn(data.state().pairing()).refusesWrites();
     }
 
     /// Logs what has changed, unless the log must not grow now.
@@ -207,7 +238,8 @@ public final class ChangeFeed {
     /// A shard without slots needs no role. It gets that of the first migration's source.
     private boolean lacksRequiredRole() {
         if (data.state().pairing().role() != Pairing.Role.NONE
-                || !settings.get(Directives.STANDBY_REQUIRE_ROLE)) {
+                || !settings.get(Directives.STANDBY_REQUIRE_ROLE)
+                || refusesWrites()) {
             return false;
         }
         ClusterMember member = host.member();
@@ -375,12 +407,21 @@ public final class ChangeFeed {
         store(data.state().noting(change.apply(data.state().notes())));
     }
 
-    /// Gives the shard another role.
+    /// An operator has taken a shard without a role out of its pair. A standby or a demoted cluster must be promoted first.
+    public void leavePair() {
+        Pairing role = clusterRole().pairing();
+        if (!role.isInPair() || !role.refusesWrites()) {
+            storedRole.change(Pairing.NONE);
+        }
+    }
+
+    /// Gives the shard another role, and with it the cluster.
     ///
     /// @param position what a new standby has already
     public void pair(Pairing next, StandbyPosition position) {
         switchOn();
         FeedState state = data.state();
+        storedRole.change(next);
         boolean wasStandby = state.pairing().role() == Pairing.Role.STANDBY;
         if (next.role() == Pairing.Role.STANDBY && !wasStandby) {
             replacePosition(SlotSet.ALL, position);

@@ -92,7 +92,7 @@ final class NodePolicy implements NodeState, PrimaryPort.Host {
 
     @Override
     public boolean isStandby() {
-        return parts.keyspace.feed().refusesWrites();
+        return parts.changeFeed.refusesWrites();
     }
 
     @Override

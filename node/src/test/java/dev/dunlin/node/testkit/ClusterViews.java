@@ -3,6 +3,7 @@ package dev.dunlin.node.testkit;
 
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.RoleRecord;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.ClusterHealth;
@@ -69,6 +70,7 @@ public final class ClusterViews {
                 0,
                 MessageCounts.ZERO,
                 InSyncView.ASYNC,
-                null);
+                null,
+                RoleRecord.NONE);
     }
 }

@@ -319,6 +319,7 @@ public final class ClusterEngine {
             case ClusterCommand.DeclareLost declare -> losses.declare(declare);
             case ClusterCommand.AcceptLoss _ -> lossless.acceptLoss();
             case ClusterCommand.SetName name -> identity.rename(name);
+            case ClusterCommand.MergeRole merge -> identity.mergeRole(merge);
             case ClusterCommand.BumpEpoch _ -> adminCommands.bumpEpoch();
             case ClusterCommand.SetConfigEpoch set -> adminCommands.setConfigEpoch(set);
             case ClusterCommand.Forget forget -> adminCommands.forget(forget);

@@ -2,6 +2,7 @@
 package dev.dunlin.clusterbus.engine.machine;
 
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.RoleRecord;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.failover.ManualFailover;
 import dev.dunlin.clusterbus.engine.liveness.WriteLease;
@@ -83,7 +84,8 @@ final class ViewBuilder {
                 manualFailover.writesPausedUntilMs(),
                 core.outbox.counts(),
                 lossless.view(),
-                core.identity == null ? null : core.identity.identity());
+                core.identity == null ? null : core.identity.identity(),
+                core.identity == null ? RoleRecord.NONE : core.identity.role());
     }
 
     /// {@return what may be shown of `next` before it is on disk, or null} If this node only loses slots, its clients are redirected at
@@ -111,7 +113,8 @@ final class ViewBuilder {
                 next.writesPausedUntilMs(),
                 next.messages(),
                 next.inSync(),
-                shown.identity());
+                shown.identity(),
+                shown.role());
     }
 
     /// {@return whether `views` has the same nodes as the table, so that all views could be replaced}

@@ -4,6 +4,7 @@ package dev.dunlin.clusterbus.engine.membership;
 import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.Ids;
 import dev.dunlin.base.cluster.NodeFlags;
+import dev.dunlin.base.cluster.RoleRecord;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
@@ -14,7 +15,7 @@ import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.model.IdentityRecord;
 import org.jspecify.annotations.Nullable;
 
-/// How all nodes of a cluster come to the same id and name (ADR 70).
+/// How all nodes of a cluster come to the same id and name (ADR 70), and to the same role in a pair (ADR 71).
 ///
 /// One node draws the id once the cluster is up, and every heartbeat carries it. Two ids can still meet, for example if the only
 /// upgraded node was down while the second one started. Then the older one stays.
@@ -33,7 +34,11 @@ public final class IdentityRules {
     void heard(Node sender, @Nullable IdentityRecord theirs) {
         sender.details.announcesIdentity = true;
         IdentityRecord ours = core.identity;
-        if (theirs == null || (ours != null && !yields(ours, sender, theirs))) {
+        if (theirs == null) {
+            return;
+        }
+        IdentityRecord next = ours == null ? theirs : choose(ours, sender, theirs);
+        if (next.equals(ours)) {
             return;
         }
         if (ours != null && !ours.identity().isSameCluster(theirs.identity())) {
@@ -43,8 +48,8 @@ public final class IdentityRules {
                             + " saidBy="
                             + sender.id());
         }
-        set(theirs);
-        if (ours == null) {
+        set(next);
+        if (ours == null && next.role().equals(RoleRecord.NONE)) {
             core.outbox.save();
         } else {
             // After a power cut, a new name from this node must still outrank the one that it had.
@@ -53,11 +58,15 @@ public final class IdentityRules {
     }
 
     /// A node that has come from another cluster has no slots here. So it takes our id, however old its own is.
-    private boolean yields(IdentityRecord ours, Node sender, IdentityRecord theirs) {
+    private IdentityRecord choose(IdentityRecord ours, Node sender, IdentityRecord theirs) {
         if (ours.identity().isSameCluster(theirs.identity())) {
-            return theirs.outranks(ours);
+            return theirs.outranks(ours)
+                    ? theirs.merging(ours.role())
+                    : ours.merging(theirs.role());
         }
-        return hasSlots(sender) && (!hasSlots(core.myself()) || theirs.outranks(ours));
+        return hasSlots(sender) && (!hasSlots(core.myself()) || theirs.outranks(ours))
+                ? theirs
+                : ours;
     }
 
     /// Draws the id if that is up to this node, and drops it if this node is in no cluster any more.
@@ -122,6 +131,15 @@ public final class IdentityRules {
             return CommandResult.error("The cluster has no id yet. It gets one when it is up");
         }
         publish(ours.named(command.name(), core.nowMs));
+        return CommandResult.OK;
+    }
+
+    /// A cluster without an id stores no role. Its nodes offer the role again when it has one.
+    public CommandResult mergeRole(ClusterCommand.MergeRole command) {
+        IdentityRecord ours = core.identity;
+        if (ours != null && !ours.merging(command.role()).equals(ours)) {
+            publish(ours.merging(command.role()));
+        }
         return CommandResult.OK;
     }
 

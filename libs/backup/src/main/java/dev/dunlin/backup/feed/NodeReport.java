@@ -51,6 +51,11 @@ public record NodeReport(HostPort address, FeedReport feed, long askedNs) {
         return feed.state().pairing();
     }
 
+    /// {@return the shard's role, or that of its cluster if only that refuses writes}
+    public Pairing enforcedRole() {
+        return feed.member().clusterRole().enforcedOn(pairing());
+    }
+
     /// {@return the cursors of this shard of a standby}
     public List<Cursor> cursors() throws BackupException {
         try {

@@ -14,7 +14,6 @@ import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.PartnerAnswer;
 import dev.dunlin.base.feed.StandbyPosition;
 import dev.dunlin.base.service.Problem;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -121,16 +120,20 @@ public final class PairRules {
                     clusterctl("standby rejoin --from HOST:PORT").forUnknownCluster(),
                     " on the new cluster makes it the standby instead");
 
-    /// Within a generation a shard goes from ACTIVE through DEMOTED to STANDBY, never back.
-    private static final Comparator<Pairing> FURTHEST =
-            Comparator.comparingLong(Pairing::generation).thenComparing(Pairing::role);
-
     private PairRules() {}
 
     public static Pairing roleOf(PrimaryReports cluster) {
         return cluster.owners().stream()
                 .map(NodeReport::pairing)
-                .max(FURTHEST)
+                .max(Pairing.FURTHEST)
+                .orElse(Pairing.NONE);
+    }
+
+    /// {@return the role that clients meet} Unlike [#roleOf], it is no proof of any data: a cluster keeps it if its shards are emptied.
+    static Pairing enforcedRoleOf(PrimaryReports cluster) {
+        return cluster.owners().stream()
+                .map(NodeReport::enforcedRole)
+                .max(Pairing.FURTHEST)
                 .orElse(Pairing.NONE);
     }
 

@@ -71,7 +71,7 @@ public record PairStatus(
 
     private static PairStatus of(PrimaryReports cluster, @Nullable Kept kept) {
         return new PairStatus(
-                PairRules.roleOf(cluster),
+                PairRules.enforcedRoleOf(cluster),
                 PairRules.isUniform(cluster),
                 cluster.isWhole(),
                 cluster.owners().stream().map(PairStatus::shard).toList(),
@@ -80,7 +80,7 @@ public record PairStatus(
                 MemberRules.partnerOf(cluster).clusterId(),
                 MemberRules.partnerOf(cluster).seeds(),
                 (cluster.isWhole() && MemberRules.awaitsRole(cluster))
-                                || PairRules.roleOf(cluster).equals(Pairing.FENCED)
+                                || PairRules.enforcedRoleOf(cluster).equals(Pairing.FENCED)
                         ? new Waiting(
                                 MemberRules.hasAnswer(cluster, PartnerAnswer.HAS_DATA),
                                 MemberRules.isEmpty(cluster))
@@ -115,7 +115,7 @@ public record PairStatus(
 
     private static @Nullable Kept keptOf(Servers servers, PrimaryReports cluster, boolean keepsAll)
             throws IOException {
-        if (PairRules.roleOf(cluster).role() != Pairing.Role.STANDBY) {
+        if (PairRules.enforcedRoleOf(cluster).role() != Pairing.Role.STANDBY) {
             return null;
         }
         FeedRules rules = cluster.rules();
@@ -135,13 +135,13 @@ public record PairStatus(
     private static Shard shard(NodeReport node) {
         FeedReport feed = node.feed();
         SlotSet incomplete =
-                node.pairing().role() == Pairing.Role.STANDBY
+                node.enforcedRole().role() == Pairing.Role.STANDBY
                         ? feed.position().incomplete(feed.slots())
                         : SlotSet.EMPTY;
         return new Shard(
                 node.address().toString(),
                 feed.slots().toString(),
-                node.pairing().role().word(),
+                node.enforcedRole().role().word(),
                 feed.position().timeMs(feed.slots()),
                 FeedStatus.of(feed.state(), feed.position(), feed.timeMs(), false).lagMs(),
                 incomplete.toString(),

@@ -37,7 +37,7 @@ public final class Promotion {
         try (var cluster = new ClusterWatch(servers);
                 var open = new Resources()) {
             PrimaryReports report = cluster.awaitWhole(progress);
-            Pairing role = PairRules.roleOf(report);
+            Pairing role = PairRules.enforcedRoleOf(report);
             if (role.equals(Pairing.NONE)) {
                 throw new BackupException(
                         BackupException.Kind.PRECONDITION,
@@ -86,7 +86,7 @@ public final class Promotion {
             approval.run();
             PrimaryReports report = cluster.awaitWhole(progress);
             requireUnopposed(report);
-            Pairing role = PairRules.roleOf(report);
+            Pairing role = PairRules.enforcedRoleOf(report);
             for (NodeReport primary : PairRules.withoutRole(report).toList()) {
                 ShardLink shard = ShardLink.open(cluster.servers(), primary.address(), open);
                 requireUnopposed(PrimaryReports.of(List.of(shard.report()), null));
@@ -100,7 +100,7 @@ public final class Promotion {
     }
 
     private static void requireUnopposed(PrimaryReports cluster) throws BackupException {
-        Pairing role = PairRules.roleOf(cluster);
+        Pairing role = PairRules.enforcedRoleOf(cluster);
         if (role.isInPair() && role.refusesWrites()) {
             throw new BackupException(
                     BackupException.Kind.PRECONDITION,
@@ -129,7 +129,7 @@ public final class Promotion {
                 var open = new Resources()) {
             PrimaryReports report = cluster.awaitWhole(progress);
             if (report.owners().stream()
-                    .map(NodeReport::pairing)
+                    .map(NodeReport::enforcedRole)
                     .anyMatch(role -> role.isInPair() && role.refusesWrites())) {
                 throw new BackupException(
                         BackupException.Kind.PRECONDITION,

@@ -301,7 +301,7 @@ public final class StandbyFollower {
         }
         if (mine.owners().stream().anyMatch(shard -> !shard.feed().shape().appendOnly())) {
             notices.info(
-                    "warning: this cluster has no append-only file. A shard whose nodes all restart loses its role, and accepts writes until a follower restores that. Next: set appendonly yes");
+                    "warning: this cluster has no append-only file. A shard whose nodes all restart loses its data, and is copied again. Next: set appendonly yes");
         }
         change(
                 clusters,

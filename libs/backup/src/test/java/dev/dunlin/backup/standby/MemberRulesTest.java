@@ -11,6 +11,7 @@ import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.ClusterRole;
 import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.base.feed.FollowerNote;
@@ -87,7 +88,8 @@ class MemberRulesTest {
                                 ids[0].repeat(40),
                                 words.contains("asks"),
                                 !words.contains("keys"),
-                                !words.contains("local"));
+                                !words.contains("local"),
+                                ClusterRole.NONE);
         return new NodeReport(
                 new HostPort("127.0.0.1", 1 + slots.next(0)),
                 new FeedReport(

@@ -59,13 +59,16 @@ public record FeedReport(
     /// @param asksPartner `standby-ask-partner`
     /// @param empty whether the node is known to have no keys
     /// @param remoteDemotion `standby-remote-demotion`
+    /// @param clusterRole what the node has in nodes.conf
     public record Member(
             boolean aware,
             String clusterId,
             boolean asksPartner,
             boolean empty,
-            boolean remoteDemotion) {
-        public static final Member UNAWARE = new Member(false, "", false, false, true);
+            boolean remoteDemotion,
+            ClusterRole clusterRole) {
+        public static final Member UNAWARE =
+                new Member(false, "", false, false, true, ClusterRole.NONE);
 
         public Member {
             if (!clusterId.isEmpty() && !Ids.valid(clusterId)) {
@@ -83,13 +86,19 @@ public record FeedReport(
                                     fields.flag("empty"),
                                     fields.optional("remote-demotion")
                                             .map(Boolean::parseBoolean)
-                                            .orElse(true)))
+                                            .orElse(true),
+                                    fields.optional("cluster-role")
+                                            .map(ClusterRole::parse)
+                                            .orElse(ClusterRole.NONE)))
                     .orElse(UNAWARE);
         }
 
         private Fields addTo(Fields fields) {
             if (!remoteDemotion) {
                 fields.add("remote-demotion", false);
+            }
+            if (!clusterRole.equals(ClusterRole.NONE)) {
+                fields.add("cluster-role", clusterRole.encode());
             }
             return aware
                     ? fields.add("cluster", clusterId)

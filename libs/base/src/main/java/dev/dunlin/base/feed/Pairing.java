@@ -2,6 +2,7 @@
 package dev.dunlin.base.feed;
 
 import dev.dunlin.base.cluster.Fields;
+import java.util.Comparator;
 import java.util.Locale;
 
 /// The part that a shard has in a pair of an active cluster and its standby.
@@ -26,6 +27,10 @@ public record Pairing(String id, Role role, long generation, boolean forced) {
     /// A cluster that is in no pair, and refuses writes because it stands in the place of an active cluster's partner.
     /// Earlier releases take it for a demoted member of another pair.
     public static final Pairing FENCED = new Pairing("0", Role.DEMOTED, 0, false);
+
+    /// Within a generation a shard goes from ACTIVE through DEMOTED to STANDBY.
+    public static final Comparator<Pairing> FURTHEST =
+            Comparator.comparingLong(Pairing::generation).thenComparing(Pairing::role);
 
     /// The subcommands of STANDBY that change a role. The user of the other region may send only the first two.
     public enum Verb {

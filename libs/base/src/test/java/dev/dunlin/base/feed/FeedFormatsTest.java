@@ -80,7 +80,8 @@ class FeedFormatsTest {
                         2,
                         1100,
                         new FeedReport.Shape(false, 16, true, false, 2, 1, true),
-                        new FeedReport.Member(true, "a".repeat(40), true, false, true));
+                        new FeedReport.Member(
+                                true, "a".repeat(40), true, false, true, ClusterRole.NONE));
 
         assertThat(POSITION.encode()).isEqualTo(golden("position"));
         assertThat(report.encode()).isEqualTo(golden("report"));

@@ -2,6 +2,7 @@
 package dev.dunlin.store.keyspace;
 
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.ClusterRole;
 import dev.dunlin.base.feed.FeedMarks;
 import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.base.feed.Pairing;
@@ -14,6 +15,7 @@ public final class FeedData {
     private final boolean inCluster;
     private FeedState state = FeedState.OFF;
     private StandbyPosition position = StandbyPosition.NONE;
+    private ClusterRole clusterRole = ClusterRole.NONE;
     private boolean on;
     private SlotSet incomplete = SlotSet.EMPTY;
     private volatile boolean refusesWrites;
@@ -37,11 +39,21 @@ public final class FeedData {
         boolean wasActive = on && !refusesWrites;
         state = next;
         on = next.isOn();
-        refusesWrites = next.pairing().refusesWrites();
+        refusesWrites = clusterRole.enforcedOn(next.pairing()).refusesWrites();
         position(on ? position : StandbyPosition.NONE);
         if (wasActive && refusesWrites) {
             onRefusal.run();
         }
+    }
+
+    /// Sets the role that the node has in nodes.conf. Unlike the state, it stays when the data set is replaced.
+    public void clusterRole(ClusterRole next) {
+        clusterRole = next;
+        state(state);
+    }
+
+    public ClusterRole clusterRole() {
+        return clusterRole;
     }
 
     public boolean isOn() {

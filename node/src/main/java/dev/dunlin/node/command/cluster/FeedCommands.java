@@ -155,7 +155,8 @@ public final class FeedCommands {
                 identity == null ? "" : identity.id(),
                 ChangeFeed.asksPartner(ctx.services().settings()),
                 ctx.keyspace().isEmpty(),
-                ctx.services().settings().get(Directives.STANDBY_REMOTE_DEMOTION));
+                ctx.services().settings().get(Directives.STANDBY_REMOTE_DEMOTION),
+                ctx.services().changeFeed().clusterRole());
     }
 
     private static void on(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -212,9 +213,11 @@ public final class FeedCommands {
         if (args.count() > 3) {
             noteStandby(ctx, args, next, reply);
         } else {
+            // Only a promotion ends the role that an emptied cluster has kept.
+            boolean overruled = !next.forced() && changeable(ctx).clusterRole().overrules(next);
             changeRole(
                     ctx,
-                    pairing(ctx).allows(Pairing.Verb.PAIR, next),
+                    !overruled && pairing(ctx).allows(Pairing.Verb.PAIR, next),
                     next,
                     StandbyPosition.NONE,
                     reply);
@@ -256,6 +259,9 @@ public final class FeedCommands {
         ChangeFeed feed = changeable(ctx);
         CommandException.check(pairing(ctx).equals(expected), OTHER_ROLE);
         feed.note(change);
+        if (args.is(3, "answer") && args.is(4, PartnerAnswer.ENDED.encode())) {
+            feed.leavePair();
+        }
         changed(ctx, reply);
     }
 

@@ -15,6 +15,8 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What the clients of a shard see when its cluster stops being the active one, and what the shard keeps of a pair.
 class DemotionTest {
@@ -68,6 +70,50 @@ class DemotionTest {
                 .isEqualTo("+OK");
         assertThat(listener.reply()).contains(" " + shard.primaryPorts.getFirst());
         assertThat(shard.sentinel(1, "GET-MASTER-ADDR-BY-NAME")).contains("127.0.0.1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"standby, false", "demoted, false", "standby, true", "demoted, true"})
+    void givenAClusterThatIsNotActive_whenItRestartsEmptyOrFromAnOldDump_thenItRefusesWrites(
+            String role, boolean oldDump, @TempDir Path dir) throws Exception {
+        try (Node node = withId(dir)) {
+            assertThat(line(node, "STANDBY PAIR p,active,1,false")).isEqualTo("+OK");
+            if (oldDump) {
+                assertThat(line(node, "SAVE")).isEqualTo("+OK");
+            }
+            assertThat(line(node, "STANDBY ROLE p,active,1,false p," + role + ",2,false"))
+                    .isEqualTo("+OK");
+        }
+
+        try (Node node = withId(dir)) {
+            assertThat(line(node, "SET a 1")).contains("READONLY", "standby cluster");
+            assertThat(line(node, "STANDBY PAIR ,none,0,false ANSWER ended")).isNotEmpty();
+            assertThat(line(node, "STANDBY PAIR q,active,1,false")).startsWith("-CONFLICT");
+            assertThat(line(node, "SET a 1")).contains("READONLY", "standby cluster");
+        }
+    }
+
+    /// Starts or restarts a cluster of one node that saves no data by itself.
+    private static Node withId(Path dir, String... directives) throws Exception {
+        Node node = TestNodes.withAllSlots(dir, "save", "", List.of(directives));
+        Await.until("it has an id", () -> line(node, "CLUSTER INFO").contains("cluster_id:"));
+        return node;
+    }
+
+    @Test
+    void givenAStandby_whenASlotGoesToANewNode_thenThatIsAStandbyWithoutTheKeys(@TempDir Path dir)
+            throws Exception {
+        try (Node old = withId(dir.resolve("old"));
+                Node added = TestNodes.clustered(dir.resolve("added"))) {
+            assertThat(line(old, "STANDBY ROLE ,none,0,false p,standby,1,false")).isEqualTo("+OK");
+            TestNodes.meet(List.of(old, added));
+            assertThat(line(added, "CLUSTER SETSLOT 15495 NODE " + TestNodes.id(added)))
+                    .isEqualTo("+OK");
+            line(added, "CLUSTER BUMPEPOCH");
+
+            Await.until("it waits for its keys", () -> line(added, "GET a").startsWith("-LOADING"));
+            assertThat(line(added, "SET a 1")).contains("READONLY", "standby cluster");
+        }
     }
 
     @Test

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.feed;
+
+import dev.dunlin.base.cluster.RoleRecord;
+import dev.dunlin.base.feed.ClusterRole;
+import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.clusterbus.engine.ClusterCommand;
+import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.store.keyspace.FeedData;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the cluster's role in nodes.conf current, and makes it count for the node's data (ADR 71).
+///
+/// Thread: owned by the node's loop. A change waits for the bus, which writes the file.
+final class StoredRole {
+    private final Supplier<@Nullable ClusterMember> cluster;
+    private final FeedData data;
+    private RoleRecord seen = RoleRecord.NONE;
+
+    StoredRole(Supplier<@Nullable ClusterMember> cluster, FeedData data) {
+        this.cluster = cluster;
+        this.data = data;
+    }
+
+    /// {@return the role that the bus has now} Each write asks, so that none passes between the node's start and its first tick.
+    @SuppressWarnings("ReferenceEquality") // A record is immutable, and each change is a new one.
+    ClusterRole refresh() {
+        ClusterMember member = cluster.get();
+        RoleRecord now = member == null ? RoleRecord.NONE : member.view().role();
+        if (now != seen) {
+            seen = now;
+            data.clusterRole(ClusterRole.of(now));
+        }
+        return data.clusterRole();
+    }
+
+    /// A command is about to change the role of this node's shard.
+    void change(Pairing next) {
+        store(refresh().after(data.state().pairing(), next));
+    }
+
+    /// Learns the role from the shard's data, which an earlier release may have changed. Called at each tick.
+    void tick() {
+        ClusterMember member = cluster.get();
+        Pairing shard = data.state().pairing();
+        ClusterRole role = refresh();
+        // A replica cannot tell whether a demotion has been undone already.
+        if (member != null && (shard.role() != Pairing.Role.DEMOTED || member.isPrimary())) {
+            store(role.seeing(shard));
+        }
+    }
+
+    /// A shard without slots is left out of changes, so its role says nothing about the cluster.
+    private void store(ClusterRole next) {
+        ClusterMember member = cluster.get();
+        if (member != null
+                && !next.equals(data.clusterRole())
+                && member.view().identity() != null
+                && !member.view().myShardSlots().isEmpty()) {
+            // The bus logs a timeout, and still makes the change when its disk answers.
+            var _ = member.execute(new ClusterCommand.MergeRole(next.record()));
+            var _ = refresh();
+        }
+    }
+}
