@@ -2,9 +2,11 @@
 package dev.dunlin.node.persistence.snapshot;
 
 import dev.dunlin.base.Invariant;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.formats.replication.SnapshotSink;
 import dev.dunlin.node.replication.SnapshotSource;
 import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.KeySlot;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.SnapshotHook;
 import dev.dunlin.store.offheap.Allocator;
@@ -76,6 +78,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
     private final Spill spill;
     private final Runnable released;
     private final SnapshotWalk walk;
+    private final @Nullable SlotSet slots;
     private final IntConsumer visitElement = this::visitElement;
     private final IntConsumer markElement = this::markElement;
     private final IntConsumer measureElement = this::measureElement;
@@ -125,6 +128,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
         this.spill = spill;
         this.ahead = new DeferredBytes(spill);
         this.released = released;
+        this.slots = form.slots();
         this.walk = new SnapshotWalk(keyspace, this::visitEntry);
     }
 
@@ -155,7 +159,9 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
     private void sizes() {
         for (int i = 0; i < keyspace.databases(); i++) {
             Database database = keyspace.database(i);
-            if (database.size() > 0) {
+            if (slots != null) {
+                slots.forEach(slot -> keysTotal += database.slotSize(slot));
+            } else if (database.size() > 0) {
                 keysTotal += database.size();
                 file.size(i, database.size(), database.expiringCount());
             }
@@ -398,7 +404,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
             return file.place(table.early);
         } else {
             complete(table);
-            if (writing) {
+            if (writes(table)) {
                 file.end(table);
             }
             if (table.root() != Allocator.NULL) {
@@ -438,11 +444,20 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
     private void complete(LargeValue value) {
         current = null;
         value.release();
-        if (writing && value.written != value.count) {
+        if (writes(value) && value.written != value.count) {
             // This is a bug, and it makes the file unreadable, so the snapshot must fail.
             LOG.error("snapshot failed parts={} written={}", value.count, value.written);
             fail("a large value was not written as a whole");
         }
+    }
+
+    private boolean writes(LargeValue value) {
+        return writing && !(value instanceof LargeTable table && table.skipped);
+    }
+
+    private boolean isSkipped(long entry) {
+        return slots != null
+                && !slots.contains(KeySlot.of(Entry.key(entry), Entry.keyBytes(entry)));
     }
 
     private void visitEntry(int atCut, int ref) {
@@ -457,7 +472,8 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
             return;
         }
         Entry.mark(entry, keyspace.currentMark());
-        keysProcessed++;
+        boolean skipped = isSkipped(entry);
+        keysProcessed += skipped ? 0 : 1;
         long expireAtMs = oldExpiries.take(ref, entry);
         // Once a slice has done its share, any table or chain that it still
         // finds waits for a later slice.
@@ -468,12 +484,13 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
                 var value =
                         new LargeTable(spill, atCut, Entry.kind(entry), table, index.size(table));
 
+                value.skipped = skipped;
                 byTable.put(table, value);
                 enqueue(value, entry, expireAtMs);
                 return;
             }
             index.forEach(table, markElement);
-        } else if (EntryWriter.isChain(entry)) {
+        } else if (!skipped && EntryWriter.isChain(entry)) {
             long header = Entry.value(entry);
             long tailItems = writing ? file.tailItems(entry) : 0;
             if (writing
@@ -494,7 +511,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
                 countNode(node);
             }
         }
-        if (!writing) {
+        if (!writing || skipped) {
             return;
         }
         if (LargeBlob.suits(entry)) {
@@ -510,7 +527,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
 
     private void enqueue(LargeValue value, long entry, long expireAtMs) {
         waiting.add(value);
-        if (writing) {
+        if (writes(value)) {
             file.holdHead(value, entry, expireAtMs);
         }
     }
@@ -560,7 +577,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
         long address = allocator.address(element);
         if (current instanceof LargeTable value && !isMarked(address)) {
             Entry.mark(address, keyspace.currentMark());
-            if (writing) {
+            if (writes(value)) {
                 file.element(value, element);
             }
         }
@@ -633,6 +650,9 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
         if (value == null) {
             throw Invariant.broken("an element is unwritten, its value is not");
         }
+        if (value.skipped) {
+            return;
+        }
         try {
             file.holdElement(value, element);
         } catch (OutOfMemoryError e) {
@@ -672,7 +692,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
         if (value == null) {
             return false;
         }
-        if (writing) {
+        if (writes(value)) {
             value.own();
             return true;
         }

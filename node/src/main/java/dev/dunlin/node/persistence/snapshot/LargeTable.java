@@ -17,6 +17,9 @@ final class LargeTable extends LargeValue {
     /// Old states of elements that have changed since.
     final DeferredBytes early;
 
+    /// Whether the key is left out of the file, so that its elements are only marked.
+    boolean skipped;
+
     boolean scanned;
     long cursor;
 

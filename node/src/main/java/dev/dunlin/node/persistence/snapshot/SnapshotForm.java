@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.snapshot;
 
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.formats.rdb.RdbWriter;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.replication.SnapshotCut;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param trailer what follows the end record
 /// @param functions source texts of the function libraries
 /// @param dataMs the Unix time up to which the data has its shard's writes; negative to store none
+/// @param slots those whose keys are written; null for all
 public record SnapshotForm(
         @Nullable SnapshotCut cut,
         boolean compress,
@@ -24,7 +26,8 @@ public record SnapshotForm(
         boolean aofBase,
         RdbWriter.Trailer trailer,
         List<byte[]> functions,
-        long dataMs) {
+        long dataMs,
+        @Nullable SlotSet slots) {
     public SnapshotForm(
             @Nullable SnapshotCut cut,
             boolean compress,
@@ -32,11 +35,16 @@ public record SnapshotForm(
             boolean aofBase,
             RdbWriter.Trailer trailer,
             List<byte[]> functions) {
-        this(cut, compress, format, aofBase, trailer, functions, -1);
+        this(cut, compress, format, aofBase, trailer, functions, -1, null);
     }
 
     public SnapshotForm withDataMs(long timeMs) {
-        return new SnapshotForm(cut, compress, format, aofBase, trailer, functions, timeMs);
+        return new SnapshotForm(cut, compress, format, aofBase, trailer, functions, timeMs, slots);
+    }
+
+    /// Only for a node of a cluster.
+    public SnapshotForm withSlots(@Nullable SlotSet only) {
+        return new SnapshotForm(cut, compress, format, aofBase, trailer, functions, dataMs, only);
     }
 
     /// The form for a replica.

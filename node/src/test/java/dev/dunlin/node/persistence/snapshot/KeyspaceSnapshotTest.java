@@ -3,6 +3,7 @@ package dev.dunlin.node.persistence.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.RedisServer;
 import dev.dunlin.testkit.Repetition;
@@ -54,11 +55,17 @@ class KeyspaceSnapshotTest {
     }
 
     private static void round(SnapshotBox box, Random random) throws Exception {
+        SlotSet slots =
+                box.cluster && random.nextInt(3) == 0
+                        ? SlotSet.of(box.slot("{0}"), box.slot("{2}"))
+                        : null;
+        box.slots = slots;
         if (random.nextInt(3) == 0) {
             giveUp(box, random);
         }
         box.fieldTtls = random.nextBoolean();
         List<String> cut = box.content();
+        cut.removeIf(line -> slots != null && !slots.contains(box.slot(line.split(" ", 3)[1])));
         KeyspaceSnapshot snapshot = box.begin();
         int changesMax = random.nextInt(40);
         while (!snapshot.ended()) {

@@ -4,6 +4,7 @@ package dev.dunlin.node.persistence.snapshot;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.rdb.RdbLimits;
@@ -57,6 +58,9 @@ final class SnapshotBox implements AutoCloseable {
 
     /// Whether the reader of snapshots supports fields that expire.
     boolean fieldTtls = true;
+
+    /// Those whose keys a snapshot writes; null for all.
+    @Nullable SlotSet slots;
 
     private final long keyScratch;
     private final long fieldScratch;
@@ -497,7 +501,8 @@ final class SnapshotBox implements AutoCloseable {
         snapshot =
                 KeyspaceSnapshot.begin(
                         keyspace,
-                        SnapshotFiles.form(fieldTtls ? DataFormat.REDIS : DataFormat.COMMON),
+                        SnapshotFiles.form(fieldTtls ? DataFormat.REDIS : DataFormat.COMMON)
+                                .withSlots(slots),
                         0,
                         () -> released = true,
                         new Spill(heldBytesMax, null, () -> {}));
