@@ -113,6 +113,18 @@ class ManualFailoverTest {
     }
 
     @Test
+    void givenAForcedReplica_whenAFullSyncDeletesItsData_thenItAsksForNoMoreVotes() {
+        var harness = EngineHarness.replica();
+        failover(harness, FailoverMode.FORCE);
+
+        harness.hostReports(new HostStatus(0, harness.me().primary(), HostStatus.Link.NO_DATA, 0));
+        harness.clear();
+        harness.runFor(2000);
+
+        assertThat(harness.sentTo(3, FailoverAuthRequest.class)).isEmpty();
+    }
+
+    @Test
     void givenReplica_whenItTakesOver_thenItIsPrimaryUnderANewEpochWithoutVotes() {
         var harness = EngineHarness.replica();
         failover(harness, FailoverMode.TAKEOVER);

@@ -46,6 +46,9 @@ public final class ManualFailover {
     private @Nullable LinkId askedOn;
     private long writesPausedUntilMs;
 
+    /// Whether this replica had a whole data set when it was told to take over.
+    private boolean hadData;
+
     /// currentEpoch when this primary paused.
     private long pausedInEpoch;
 
@@ -59,7 +62,12 @@ public final class ManualFailover {
 
     /// {@return whether this replica may be elected without its primary having failed}
     boolean mayStart() {
-        return phase == Phase.CAUGHT_UP;
+        // A full sync may delete the data while the replica waits for votes.
+        return phase == Phase.CAUGHT_UP && (hasData() || !hadData);
+    }
+
+    private boolean hasData() {
+        return core.status.link() != HostStatus.Link.NO_DATA;
     }
 
     /// {@return until when the data loop was asked to hold writes, 0 when it was not}
@@ -194,6 +202,7 @@ public final class ManualFailover {
     private void begin(Phase first) {
         reset();
         phase = first;
+        hadData = hasData();
         endMs = core.nowMs + core.config.manualFailoverTimeoutMs();
     }
 }
