@@ -17,6 +17,7 @@ const TONES = {
   SET_ASIDE: 'warn',
   DATA_LOST: 'bad',
   LOSS_ACCEPTED: 'bad',
+  WRITES_DROPPED: 'warn',
   CLUSTER_DOWN: 'bad',
   CLUSTER_UP: 'good',
 };

@@ -22,7 +22,7 @@ export function timeline({ signal }) {
           [
             ['', 'All'],
             ['CLUSTER_', 'Outages'],
-            ['FAILOVER', 'Failovers'],
+            ['FAILOVER|WRITES_DROPPED', 'Failovers'],
             ['NODE_', 'Nodes'],
             ['WORKFLOW|ORDER|SLOTS', 'Changes'],
             ['BACKUP|LOAD|FLUSH|SET_ASIDE|DATA_LOST|LOSS_', 'Data'],

@@ -65,7 +65,7 @@ final class EventsCommand implements Callable<Integer> {
             paramLabel = "KIND",
             split = ",",
             description =
-                    "Only these: failover, node-joined, node-left, node-down, node-up, node-restarted, cluster-down, cluster-up, slots-moved, workflow, order, flush, set-aside, data-lost, loss-accepted, backup, load.")
+                    "Only these: failover, node-joined, node-left, node-down, node-up, node-restarted, cluster-down, cluster-up, slots-moved, workflow, order, flush, set-aside, data-lost, loss-accepted, writes-dropped, backup, load.")
     List<String> kinds = new ArrayList<>();
 
     @Mixin CommonOptions common = new CommonOptions();

@@ -34,6 +34,7 @@ public record Event(
         SET_ASIDE,
         DATA_LOST,
         LOSS_ACCEPTED,
+        WRITES_DROPPED,
         BACKUP,
         /// A restore, an import or a merge.
         LOAD

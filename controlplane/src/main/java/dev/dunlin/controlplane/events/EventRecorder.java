@@ -21,6 +21,7 @@ public final class EventRecorder {
     private final FlushEvents flushes;
     private final OutageEvents outages;
     private final SetAsideEvents copies;
+    private final DroppedLogEvents droppedLogs;
     private final RestartLossEvents restartLosses;
     private final ReportedEvents reports;
 
@@ -34,6 +35,7 @@ public final class EventRecorder {
         reports = new ReportedEvents(log);
         outages = new OutageEvents(log);
         copies = new SetAsideEvents(log);
+        droppedLogs = new DroppedLogEvents(log);
         restartLosses = new RestartLossEvents(log);
     }
 
@@ -57,6 +59,7 @@ public final class EventRecorder {
         }
         flushes.next(snapshot).forEach(log::add);
         reports.next(snapshot).forEach(log::add);
+        droppedLogs.next(snapshot, unixMs.getAsLong()).forEach(log::add);
         copies.next(snapshot).forEach(log::add);
         restartLosses.next(snapshot).forEach(log::add);
         outages.next(snapshot, unixMs.getAsLong()).ifPresent(log::add);

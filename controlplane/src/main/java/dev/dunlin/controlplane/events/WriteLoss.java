@@ -11,8 +11,13 @@ import java.util.Map;
 /// What is known of a shard's acknowledged writes after a node has begun to lead it (ADR 72).
 ///
 /// @param dataMs the Unix time up to which that node had the writes; 0 if it had no data, and -1 if that is not known
-record WriteLoss(Kind kind, long dataMs) {
+/// @param missedBytes how much of the former primary's log it is known to lack
+record WriteLoss(Kind kind, long dataMs, long missedBytes) {
     static final WriteLoss UNKNOWN = new WriteLoss(Kind.UNKNOWN, -1);
+
+    WriteLoss(Kind kind, long dataMs) {
+        this(kind, dataMs, 0);
+    }
 
     enum Kind {
         NONE,
@@ -36,7 +41,10 @@ record WriteLoss(Kind kind, long dataMs) {
                                             DurabilityStatus.of(info),
                                             DurabilityStatus.of(earlier));
                 };
-        return new WriteLoss(kind, Info.number(info, "promotion_data_time_ms", -1));
+        return new WriteLoss(
+                kind,
+                Info.number(info, "promotion_data_time_ms", -1),
+                Info.number(info, "promotion_missed_bytes", 0));
     }
 
     /// For earlier releases. The shard may have become lossless after the promotion, so its present record alone proves nothing.
@@ -55,6 +63,11 @@ record WriteLoss(Kind kind, long dataMs) {
             case NONE -> "no acknowledged write was lost";
             case POSSIBLE ->
                     "any writes that it had not received are lost"
+                            + (missedBytes > 0
+                                    ? ": at least "
+                                            + missedBytes
+                                            + " bytes of the old primary's log"
+                                    : "")
                             + (dataMs < 0 ? "" : ". " + data());
             case ACCEPTED ->
                     "a loss was accepted. "
@@ -82,6 +95,9 @@ record WriteLoss(Kind kind, long dataMs) {
         }
         if (kind != Kind.NONE && dataMs >= 0) {
             details.put("dataTimeMs", Long.toString(dataMs));
+        }
+        if (missedBytes > 0) {
+            details.put("missedBytes", Long.toString(missedBytes));
         }
         return details;
     }

@@ -254,6 +254,7 @@ public final class SupportBundle {
                             SET_ASIDE,
                             DATA_LOST,
                             LOSS_ACCEPTED,
+                            WRITES_DROPPED,
                             BACKUP,
                             LOAD,
                             CLUSTER_DOWN,

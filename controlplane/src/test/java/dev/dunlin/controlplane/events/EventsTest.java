@@ -318,6 +318,38 @@ class EventsTest {
     }
 
     @Test
+    void givenAnAsyncFailover_whenTheOldPrimaryRejoins_thenTheEventsSayHowMuchOfItsLogIsLost()
+            throws Exception {
+        var promoted = new HashMap<>(PROMOTED);
+        promoted.put("promotion_missed_bytes", "300");
+        ClusterSnapshot rejoined =
+                snapshot(
+                        Map.of(
+                                node(A, B, SlotSet.EMPTY),
+                                Map.of(
+                                        "run_id",
+                                        "1",
+                                        "dropped_logs",
+                                        "1",
+                                        "dropped_log_bytes",
+                                        "420"),
+                                node(B, null, SlotSet.ALL),
+                                promoted));
+        for (int start = 0; start < 2; start++) {
+            var recorder = new EventRecorder(new EventLog(temp), () -> 10_000);
+            recorder.polled(rejoined, false);
+            recorder.polled(rejoined, false);
+        }
+
+        assertThat(texts(new EventLog(temp)))
+                .satisfiesExactly(
+                        text ->
+                                assertThat(text)
+                                        .contains("at least 300 bytes of the old primary's log"),
+                        text -> assertThat(text).contains("a:1", "dropped the last 420 bytes"));
+    }
+
+    @Test
     void givenAPromotionThatTheNodeDoesNotReport_whenPolled_thenItsLossIsUnknown() {
         Event event =
                 only(
