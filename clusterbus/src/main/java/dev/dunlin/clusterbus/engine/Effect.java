@@ -72,7 +72,7 @@ public sealed interface Effect {
     record ResumeWrites() implements Effect {}
 
     /// Delete all keys in `slots`, which now belong to another node, and pass the deletions on to
-    /// replicas and the AOF.
+    /// replicas and the AOF. Keys that no migration has copied are set aside first.
     record DropSlotKeys(SlotSet slots) implements Effect {}
 
     /// Deliver a message from another node to the local subscribers.

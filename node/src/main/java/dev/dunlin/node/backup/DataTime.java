@@ -31,6 +31,7 @@ public final class DataTime {
     private final Path file;
     private long timeMs;
     private boolean fromFiles = true;
+    private boolean storedInFiles;
 
     /// The replication offset at the last tick, and when it last changed.
     private long offset;
@@ -96,6 +97,12 @@ public final class DataTime {
             timeMs = Math.min(stored.timeMs(timeMs), limitMs);
         }
         offset = loadedOffset;
+        storedInFiles = stored.fromMs() > 0;
+    }
+
+    /// {@return whether the loaded files have named the time of their data} Those of Redis do not.
+    public boolean isStoredInFiles() {
+        return storedInFiles;
     }
 
     /// The files are damaged, so the node has no data.

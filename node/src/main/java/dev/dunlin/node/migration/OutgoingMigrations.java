@@ -44,6 +44,7 @@ final class OutgoingMigrations implements KeyChangeListener {
     private final ClusterSide cluster;
     private final MigrationHistory log;
     private final OldCopies oldCopies;
+    private final LostSlots lost;
     private final Runnable retryHeld;
     private final RandomGenerator random;
     private final KeyRouting routing = new KeyRouting();
@@ -64,6 +65,7 @@ final class OutgoingMigrations implements KeyChangeListener {
             ClusterSide cluster,
             MigrationHistory log,
             OldCopies oldCopies,
+            LostSlots lost,
             Runnable retryHeld,
             RandomGenerator random) {
         this.loop = loop;
@@ -73,6 +75,7 @@ final class OutgoingMigrations implements KeyChangeListener {
         this.cluster = cluster;
         this.log = log;
         this.oldCopies = oldCopies;
+        this.lost = lost;
         this.retryHeld = retryHeld;
         this.random = random;
     }
@@ -171,6 +174,10 @@ final class OutgoingMigrations implements KeyChangeListener {
         for (MigrationSource sender : List.copyOf(running)) {
             if (sender.rules().state().isLast()) {
                 running.remove(sender);
+                if (sender.rules().state() != MigrationSourceRules.State.SUCCESS
+                        && !cluster.hasRecord()) {
+                    lost.addInterrupted(sender.slots().minus(cluster.view().me().slots()));
+                }
                 keepSlots(sender.rules().epochInDoubt());
             }
         }

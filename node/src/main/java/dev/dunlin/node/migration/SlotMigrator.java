@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
+import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotRange;
@@ -8,6 +9,7 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedTransfer;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.StandbyPosition;
+import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
@@ -45,6 +47,7 @@ public final class SlotMigrator implements SlotMigrations {
     private final CommandContext context;
     private final MigrationHistory log;
     private final OldCopies oldCopies;
+    private final LostSlots lost;
     private final OpenSlotLog openSlots;
     private final OutgoingMigrations senders;
     private final IncomingMigrations receivers;
@@ -55,9 +58,6 @@ public final class SlotMigrator implements SlotMigrations {
 
     /// The latest CLUSTER MIGRATION IMPORT. As in Redis, only one runs at a time.
     private @Nullable ImportTask task;
-
-    /// Slots that went to another node, and whose keys were not marked as old copies yet.
-    private SlotSet lost = SlotSet.EMPTY;
 
     /// @param deletions deletes keys that belong to another node
     /// @param retryHeld runs the commands that waited for slots
@@ -76,6 +76,7 @@ public final class SlotMigrator implements SlotMigrations {
         this.cluster = cluster;
         this.context = context;
         this.random = random;
+        lost = new LostSlots(context.keyspace(), context.services().setAside().claimedKeys());
         openSlots = new OpenSlotLog(context.keyspace().openSlots(), writeLog, cluster);
         IntSupplier endedMax = () -> settings.get(Directives.CLUSTER_SLOT_MIGRATION_LOG_MAX_LEN);
         log = new MigrationHistory(endedMax);
@@ -91,7 +92,7 @@ public final class SlotMigrator implements SlotMigrations {
                         this::slotsInUse);
         senders =
                 new OutgoingMigrations(
-                        loop, sockets, settings, context, cluster, log, oldCopies, retryHeld,
+                        loop, sockets, settings, context, cluster, log, oldCopies, lost, retryHeld,
                         random);
         receivers =
                 new IncomingMigrations(
@@ -110,7 +111,7 @@ public final class SlotMigrator implements SlotMigrations {
     }
 
     private SlotSet slotsInUse() {
-        return leaving().union(receivers.keptSlots());
+        return leaving().union(receivers.keptSlots()).union(lost.keptSlots());
     }
 
     @Override
@@ -266,9 +267,21 @@ public final class SlotMigrator implements SlotMigrations {
         senders.haltAt(state);
     }
 
+    /// {@return the slots with keys that another shard has claimed without a migration}
+    ///
+    /// @param stamp of the data's history
+    public SlotSet claimedFrom(HistoryStamp stamp, ClusterView view) {
+        return lost.claimedFrom(stamp, view);
+    }
+
+    /// Sets the keys of these slots aside, and keeps a full sync waiting until then.
+    public void setAside(SlotSet claimed) {
+        context.services().setAside().claimedKeys().add(claimed);
+    }
+
     /// The keys of these slots now belong to another node.
     public void lost(SlotSet slots) {
-        lost = lost.union(slots);
+        lost.add(slots);
         checkProgress();
         // This node will not hear of further changes, so EXEC cannot rely on these keys.
         for (int i = 0;
@@ -318,8 +331,8 @@ public final class SlotMigrator implements SlotMigrations {
 
     /// This node has become a primary or a replica.
     public void roleChanged() {
-        lost = SlotSet.EMPTY;
         senders.fail("A failover occurred during slot migration");
+        lost.clear();
         receivers.fail("A failover occurred during slot import");
         if (task != null) {
             task.fail("A failover occurred during slot import");
@@ -338,9 +351,10 @@ public final class SlotMigrator implements SlotMigrations {
         if (task != null) {
             task.checkProgress(cluster.view());
         }
-        if (!lost.isEmpty() && cluster.viewOfPrimary() != null) {
-            oldCopies.add(lost);
-            lost = SlotSet.EMPTY;
+        ClusterView view = cluster.viewOfPrimary();
+        SlotSet old = view == null ? SlotSet.EMPTY : lost.decide(view, cluster.isUndisputed());
+        if (!old.isEmpty()) {
+            oldCopies.add(old);
         }
         oldCopies.proceed();
     }

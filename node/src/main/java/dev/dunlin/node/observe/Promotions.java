@@ -43,6 +43,7 @@ public final class Promotions {
     private long durationMs;
     private Loss loss = Loss.POSSIBLE;
     private long dataMs;
+    private long missedBytes;
 
     /// Notes a CLUSTER FAILOVER.
     public void requested(Cause kind, long steadyMs) {
@@ -56,6 +57,7 @@ public final class Promotions {
     /// @param contactMs when the former primary was last heard; negative if never
     /// @param byRecord what follows from the record of the shard
     /// @param dataMs the Unix time up to which it has its shard's writes
+    /// @param missedBytes how far it is behind the offset that the former primary has last announced
     /// @return why it has
     public Cause promoted(
             NodeId former,
@@ -63,6 +65,7 @@ public final class Promotions {
             long contactMs,
             Loss byRecord,
             long dataMs,
+            long missedBytes,
             long steadyMs) {
         Cause wanted =
                 requested != null && steadyMs - requestedMs <= REQUEST_LASTS_MS
@@ -74,6 +77,7 @@ public final class Promotions {
         durationMs = sinceMs < 0 ? -1 : steadyMs - sinceMs;
         loss = cause == Cause.PLANNED && byRecord == Loss.POSSIBLE ? Loss.NONE : byRecord;
         this.dataMs = dataMs;
+        this.missedBytes = loss == Loss.NONE ? 0 : Math.max(0, missedBytes);
         replaced = former.value();
         promotedMs = steadyMs;
         requested = null;
@@ -92,6 +96,7 @@ public final class Promotions {
             fields.put("promotion_duration_ms", Long.toString(durationMs));
             fields.put("promotion_loss", loss.name().toLowerCase(Locale.ROOT));
             fields.put("promotion_data_time_ms", Long.toString(dataMs));
+            fields.put("promotion_missed_bytes", Long.toString(missedBytes));
         }
         return fields;
     }

@@ -26,13 +26,23 @@ public record FullSyncGuard(
     /// @param received the primary's data set
     /// @param onDone gets null when it may be loaded; may be called at once
     public void before(Path received, Loss loss, Done onDone) {
-        if (health.damage() != null) {
+        ClaimedKeys claimed = setAside.claimedKeys();
+        if (!claimed.slots().isEmpty()) {
+            claimed.save(problem -> {
+                if (problem == null) {
+                    before(received, loss, onDone);
+                } else {
+                    onDone.accept(problem);
+                }
+            });
+        } else if (health.damage() != null) {
             keepDamagedDump(onDone);
         } else if (setAside.mustSaveLostData()) {
             setAside.saveLostData(onDone);
         } else if (loss == Loss.NONE || host.keepsAcknowledgedWrites()) {
             setAside.awaitCopy(onDone);
         } else if (loss == Loss.PRIMARY_WENT_BACK
+                || host.hasFilesOfAnotherShard()
                 || (loss == Loss.LAST_WRITES && !host.hasOwnWrites())) {
             // An ordinary failover promotes the replica with most data, so only the old primary is
             // ahead.

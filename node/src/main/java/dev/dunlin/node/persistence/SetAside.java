@@ -3,7 +3,6 @@ package dev.dunlin.node.persistence;
 
 import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.SetAsideCopy;
-import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
@@ -54,6 +53,9 @@ public final class SetAside implements SetAsideCopies {
         /// {@return whether the node has made its last writes itself, as a primary}
         boolean hasOwnWrites();
 
+        /// {@return whether the node has started as a replica, with files from before it was in its shard}
+        boolean hasFilesOfAnotherShard();
+
         /// {@return the slots of the node's shard; none without one}
         SlotSet shardSlots();
 
@@ -70,16 +72,23 @@ public final class SetAside implements SetAsideCopies {
     }
 
     /// Equal versions have the same data.
-    private record Version(ReplicationId history, long changes) {}
+    ///
+    /// @param slots null for all data
+    private record Version(ReplicationId history, long changes, @Nullable SlotSet slots) {}
 
     private static final class Attempt {
         private final String reason;
+
+        /// Null for all data.
+        private final @Nullable SlotSet slots;
+
         private final List<Done> waiting = new ArrayList<>();
         private @Nullable Room room;
         private @Nullable SnapshotJob job;
 
-        Attempt(String reason) {
+        Attempt(String reason, @Nullable SlotSet slots) {
             this.reason = reason;
+            this.slots = slots;
         }
     }
 
@@ -92,6 +101,7 @@ public final class SetAside implements SetAsideCopies {
     private final DiskBudget diskBudget;
     private final Host host;
     private final Executor background;
+    private final ClaimedKeys claimedKeys;
 
     private @Nullable Attempt attempt;
 
@@ -124,21 +134,28 @@ public final class SetAside implements SetAsideCopies {
         this.diskBudget = diskBudget;
         this.host = host;
         this.background = background;
+        claimedKeys = new ClaimedKeys(this, loop::steadyMs);
         progress.files().setAside(this::facts);
+    }
+
+    @Override
+    public ClaimedKeys claimedKeys() {
+        return claimedKeys;
     }
 
     private PersistenceFacts.SetAside facts() {
         return new PersistenceFacts.SetAside(attempt != null, files.lastProblem(), files.copies());
     }
 
-    /// No client writes to a lost node, and keys that expire there need no new copy.
-    private Version version() {
-        return new Version(host.history(), host.isLost() ? -1 : host.changes());
+    /// No client writes to a lost node or to claimed slots, and keys that expire there need no new copy.
+    private Version version(@Nullable SlotSet slots) {
+        return new Version(
+                host.history(), host.isLost() || slots != null ? -1 : host.changes(), slots);
     }
 
     private boolean lacksCopy() {
         return !keyspace.isEmpty()
-                && !(version().equals(kept)
+                && !(version(null).equals(kept)
                         && files.copies().stream().anyMatch(copy -> copy.name().equals(keptName)));
     }
 
@@ -149,27 +166,46 @@ public final class SetAside implements SetAsideCopies {
 
     /// @param onDone may be called at once
     void save(String reason, Done onDone) {
-        if (attempt != null) {
+        if (attempt != null && attempt.slots != null) {
+            attempt.waiting.add(_ -> save(reason, onDone));
+        } else if (attempt != null) {
             attempt.waiting.add(onDone);
         } else if (reason.equals(SetAsideCopy.DAMAGED) && progress.files().damage() != null) {
-            attempt = new Attempt(reason);
+            attempt = new Attempt(reason, null);
             attempt.waiting.add(onDone);
             giveUpRepair();
         } else if (lacksCopy() && !isOff(reason)) {
-            var begun = new Attempt(reason);
-            begun.waiting.add(onDone);
-            attempt = begun;
-            DiskClaim claim = diskBudget.claim(SetAsideRules.diskUse(reason));
-            files.run(
-                    store -> {
-                        Room room = store.room(claim);
-                        return () -> measured(begun, room);
-                    },
-                    this::end);
+            begin(new Attempt(reason, null), onDone);
         } else {
             files.ended(null);
             onDone.accept(null);
         }
+    }
+
+    /// Sets the keys of some slots aside. A copy that is being written may lack their last writes, so it ends first.
+    ///
+    /// @param onDone may be called at once
+    void saveSlots(String reason, SlotSet slots, Done onDone) {
+        if (attempt != null) {
+            attempt.waiting.add(_ -> saveSlots(reason, slots, onDone));
+        } else if (!withKeys(slots).isEmpty() && !isOff(reason)) {
+            begin(new Attempt(reason, slots), onDone);
+        } else {
+            files.ended(null);
+            onDone.accept(null);
+        }
+    }
+
+    private void begin(Attempt begun, Done onDone) {
+        begun.waiting.add(onDone);
+        attempt = begun;
+        DiskClaim claim = diskBudget.claim(SetAsideRules.diskUse(begun.reason));
+        files.run(
+                store -> {
+                    Room room = store.room(claim);
+                    return () -> measured(begun, room);
+                },
+                this::end);
     }
 
     /// Takes all data files away, so that the node is like one that has restarted empty, and may lead.
@@ -230,7 +266,8 @@ public final class SetAside implements SetAsideCopies {
     }
 
     private void measured(Attempt current, Room room) {
-        if (room.bytes() == 0 || (version().equals(tooLarge) && room.bytes() < tooLargeBytes)) {
+        if (room.bytes() == 0
+                || (version(current.slots).equals(tooLarge) && room.bytes() < tooLargeBytes)) {
             end(room.refusal());
             return;
         }
@@ -242,6 +279,7 @@ public final class SetAside implements SetAsideCopies {
     /// Called at each tick.
     public void tick() {
         files.tick(host.shardSlots());
+        claimedKeys.tick();
         advance();
     }
 
@@ -268,16 +306,17 @@ public final class SetAside implements SetAsideCopies {
                 snapshots.open(
                         Snapshots.Use.SET_ASIDE,
                         SnapshotForm.forFile(
-                                null,
-                                true,
-                                DataFormat.of(settings.get(Directives.RDB_FORMAT)),
-                                keyspace.libraries().sources()));
+                                        null,
+                                        true,
+                                        DataFormat.of(settings.get(Directives.RDB_FORMAT)),
+                                        keyspace.libraries().sources())
+                                .withSlots(current.slots));
         var cut =
                 new Cut(
-                        version(),
+                        version(current.slots),
                         host.dataMs(),
                         snapshot.keysTotal(),
-                        slotsWithKeys(),
+                        current.slots != null ? current.slots : slotsWithKeys(),
                         host.lastWrite());
         SetAsideStore store = files.store();
         var target =
@@ -304,13 +343,16 @@ public final class SetAside implements SetAsideCopies {
         if (!settings.get(Directives.CLUSTER_ENABLED)) {
             return SlotSet.ALL;
         }
-        SlotSet shard = host.shardSlots();
+        return host.shardSlots().union(withKeys(SlotSet.ALL));
+    }
+
+    private SlotSet withKeys(SlotSet among) {
         var slots = SlotSet.builder();
-        for (int slot = 0; slot < Slot.COUNT; slot++) {
-            if (shard.contains(slot) || keyspace.slotSize(slot) > 0) {
+        among.forEach(slot -> {
+            if (keyspace.slotSize(slot) > 0) {
                 slots.add(slot);
             }
-        }
+        });
         return slots.build();
     }
 

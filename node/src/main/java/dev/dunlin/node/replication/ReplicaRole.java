@@ -39,6 +39,10 @@ public final class ReplicaRole {
     private @Nullable String syncError;
     private boolean forgetHistory;
     private boolean throttled;
+    private DroppedLog droppedLog = DroppedLog.NEVER;
+
+    /// How much of the log the full sync under way will drop.
+    private long bytesToDrop;
 
     ReplicaRole(
             Replication replication,
@@ -58,7 +62,7 @@ public final class ReplicaRole {
     }
 
     /// {@return whether the data no longer belongs to its history, so that only a full sync will do}
-    boolean forgetsHistory() {
+    public boolean forgetsHistory() {
         return forgetHistory;
     }
 
@@ -181,6 +185,14 @@ public final class ReplicaRole {
                 isRefusingPrimary(),
                 backoff.failures(),
                 backoff.remainingMs(host.steadyMs()));
+    }
+
+    DroppedLog droppedLog() {
+        return droppedLog;
+    }
+
+    long droppedLogMsAgo() {
+        return host.steadyMs() - droppedLog.steadyMs();
     }
 
     /// {@return why the latest full sync has failed; null if none has since the link was last up}
@@ -334,10 +346,15 @@ public final class ReplicaRole {
 
         @Override
         public boolean acceptsFullSync(PsyncHandshake.Action.FullSync offer) {
-            host.fullSyncOffered(
-                    primaryId.isPresent() && !forgetHistory && !isDiverged() && host.hasKeys()
+            SyncLossRules.Loss loss =
+                    primaryId.isPresent() && !forgetHistory && host.hasKeys()
                             ? SyncLossRules.of(state.history().id(), state.log().offset(), offer)
-                            : SyncLossRules.Loss.NONE);
+                            : SyncLossRules.Loss.NONE;
+            bytesToDrop =
+                    loss == SyncLossRules.Loss.LAST_WRITES && !host.keepsAcknowledgedWrites()
+                            ? state.log().effectsOffset()
+                                    - offer.sharedOffset().orElse(Long.MAX_VALUE)
+                            : 0;
             if (primaryId.isPresent() || !host.hasKeys()) {
                 // In a cluster the election decides whose data counts.
                 olderPrimary.acceptAny();
@@ -345,8 +362,12 @@ public final class ReplicaRole {
             boolean known = olderPrimary.isDetected();
             if (!olderPrimary.lacksWrites(
                     offer.id().orElse(null), offer.offset(), offer.sharedOffset())) {
+                host.fullSyncOffered(loss);
                 return true;
             }
+            boolean setsAside = host.keepsReplacedData();
+            host.fullSyncOffered(
+                    setsAside ? SyncLossRules.Loss.PRIMARY_WENT_BACK : SyncLossRules.Loss.NONE);
             if (!known) {
                 state.stats().olderPrimaries++;
             }
@@ -356,8 +377,9 @@ public final class ReplicaRole {
                     replication.config().refusesOlderPrimary()
                             ? "This replica keeps its data. Run REPLICAOF NO ONE here to serve it,"
                                     + " or REPLICAOF with the same address to accept the loss."
-                            : "The full sync DELETES them here. Set replica-refuse-older-primary"
-                                    + " to prevent that.",
+                            : setsAside
+                                    ? "This replica sets its data aside, and then syncs."
+                                    : "The full sync DELETES them here, because of maxmemory-policy or set-aside-max-size.",
                     olderPrimary.lastWriteOffset(),
                     primary);
             return !replication.config().refusesOlderPrimary();
@@ -386,6 +408,12 @@ public final class ReplicaRole {
 
         @Override
         public void onDataGone(ReplicaLink from) {
+            if (bytesToDrop > 0) {
+                LOG.warn(
+                        "the last writes are dropped, because the new primary lacks them bytes={}",
+                        bytesToDrop);
+            }
+            droppedLog = droppedLog.after(bytesToDrop, host.steadyMs());
             age.dataGone();
             olderPrimary.acceptAny();
         }

@@ -73,6 +73,16 @@ public interface ReplicationHost extends SpillHost {
     /// See [#transactionStarted()].
     default void transactionEnded() {}
 
+    /// {@return whether data that may be the last copy is set aside before a full sync} A cache gives it up.
+    default boolean keepsReplacedData() {
+        return false;
+    }
+
+    /// {@return whether the new primary has every acknowledged write after a failover}
+    default boolean keepsAcknowledgedWrites() {
+        return false;
+    }
+
     /// The primary is about to send its data set, for which [#check] is called next.
     default void fullSyncOffered(SyncLossRules.Loss loss) {}
 

@@ -66,6 +66,12 @@ public record ReplicationInfo(
         }
         field(text, "total_divergences", replication.stats().divergences());
         field(text, "total_older_primaries", replication.stats().olderPrimaries());
+        DroppedLog dropped = replication.asReplica().droppedLog();
+        if (dropped.number() > 0) {
+            field(text, "dropped_logs", dropped.number());
+            field(text, "dropped_log_bytes", dropped.bytes());
+            field(text, "dropped_log_ms_ago", replication.asReplica().droppedLogMsAgo());
+        }
         addresses(text, "replicas_outside_cluster", replication.asPrimary().outsideReplicas());
         addresses(text, "replicas_refused", replication.asPrimary().refusedReplicas());
         field(text, "repl_spill_bytes", replication.spilledBytes());

@@ -12,7 +12,7 @@ public final class SyncLossRules {
         /// It lacks the node's last writes, because another node was promoted without them.
         LAST_WRITES,
 
-        /// The primary does not know the node's history, as after two failovers.
+        /// The primary does not know the node's history, as after two failovers, or the node has diverged.
         UNKNOWN,
 
         /// It lacks writes that no failover explains: the primary has restarted empty, or from older files.
@@ -23,6 +23,9 @@ public final class SyncLossRules {
 
     /// @param own the history of the node's data
     static Loss of(ReplicationId own, long ownOffset, PsyncHandshake.Action.FullSync offer) {
+        if (own.equals(ReplicationId.DIVERGED)) {
+            return Loss.UNKNOWN;
+        }
         ReplicationId offered = offer.id().orElse(ReplicationId.NONE);
         long shared = offered.equals(own) ? offer.offset() : offer.sharedOffset().orElse(-1);
         if (shared >= ownOffset) {

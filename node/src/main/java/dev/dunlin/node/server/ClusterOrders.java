@@ -3,6 +3,7 @@ package dev.dunlin.node.server;
 
 import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
@@ -55,6 +56,7 @@ final class ClusterOrders implements ClusterMember.Orders {
     private final Tracking tracking;
     private final Observation observation;
     private final SlotMigrator slotMigrator;
+
     private final ChangeFeed feed;
     private final FileRepair repair;
     private final DataTime dataTime;
@@ -115,6 +117,7 @@ final class ClusterOrders implements ClusterMember.Orders {
         this.tracking = tracking;
         this.observation = observation;
         this.slotMigrator = slotMigrator;
+
         this.feed = feed;
         this.repair = repair;
         this.dataTime = dataTime;
@@ -284,12 +287,32 @@ final class ClusterOrders implements ClusterMember.Orders {
             // The new primary may not know these marks, and would never close them.
             keyspace.openSlots().clear();
         }
+        SlotSet claimed = fullSync ? lastCopies() : SlotSet.EMPTY;
         lossAccepted &= newPrimary.equals(primary);
         primary = newPrimary;
         guards.pauseForRecovery(false);
         replication.follow(newPrimary, ip, port, !fullSync);
+        slotMigrator.setAside(claimed);
         report();
         retryHeld.run();
+    }
+
+    /// {@return the slots whose keys may exist only here, when this node is about to follow the primary of another shard}
+    ///
+    /// A replica leaves them to its former primary while that runs. It may lag, and so miss the end of a migration.
+    private SlotSet lastCopies() {
+        ClusterMember joined = member;
+        if (joined == null || replication.asReplica().forgetsHistory()) {
+            return SlotSet.EMPTY;
+        }
+        ClusterView view = joined.bus().view();
+        NodeView former = primary == null ? null : view.node(primary);
+        HistoryStamp stamp = replication.history().id().stamp();
+        ShardId shard = view.me().shardId();
+        boolean staysInShard = shard != null && stamp.epoch() >= 0 && !stamp.isForeignTo(shard);
+        return staysInShard || (former != null && former.connected() && !former.isDown())
+                ? SlotSet.EMPTY
+                : slotMigrator.claimedFrom(stamp, view);
     }
 
     @Override
@@ -324,6 +347,7 @@ final class ClusterOrders implements ClusterMember.Orders {
                                 contactMs,
                                 lossBy(joined.bus().view()),
                                 dataTime.age().timeMs(),
+                                former.offset() - replication.asReplica().dataOffset(),
                                 loop.steadyMs());
         return cause != Promotions.Cause.FORCED
                 && !lossAccepted

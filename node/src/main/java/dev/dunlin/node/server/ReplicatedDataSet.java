@@ -292,8 +292,8 @@ final class ReplicatedDataSet implements ReplicationHost {
             warnedOfRestart = true;
             LOG.warn(
                     "this primary has replicas but no append-only file: after a crash it restarts"
-                            + " with older data, which replaces the data of its replicas. Set"
-                            + " appendonly here, or replica-refuse-older-primary on the replicas");
+                            + " with older data, and its replicas copy that data. Set"
+                            + " appendonly here");
         }
     }
 
@@ -315,6 +315,17 @@ final class ReplicatedDataSet implements ReplicationHost {
     @Override
     public long fsyncedOffset() {
         return appendOnly == null ? -1 : appendOnly.syncedOffset();
+    }
+
+    @Override
+    public boolean keepsReplacedData() {
+        return settings.get(Directives.SET_ASIDE_MAX_SIZE) > 0
+                && !settings.get(Directives.MAX_MEMORY_POLICY).startsWith("allkeys-");
+    }
+
+    @Override
+    public boolean keepsAcknowledgedWrites() {
+        return guard.host().keepsAcknowledgedWrites();
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.dunlin.node.server;
 
 import dev.dunlin.base.cluster.DataLineage;
 import dev.dunlin.base.cluster.LogPosition;
+import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.node.backup.DataTime;
@@ -43,6 +44,19 @@ record SetAsideHost(
     @Override
     public boolean hasOwnWrites() {
         return orders.get().hasOwnWrites();
+    }
+
+    /// A node that leaves its shard writes no history to its files. Neither does Redis to an append-only file, in any shard.
+    @Override
+    public boolean hasFilesOfAnotherShard() {
+        ClusterMember member = cluster.get();
+        ShardId shard = member == null ? null : member.view().me().shardId();
+        if (shard == null || hasOwnWrites()) {
+            return false;
+        }
+        return replication.get().log().backlogActive()
+                ? history().stamp().isForeignTo(shard)
+                : dataTime.isStoredInFiles();
     }
 
     @Override

@@ -15,6 +15,11 @@ final class NoCopies implements SetAsideCopies {
     }
 
     @Override
+    public Claimed claimedKeys() {
+        throw refusal();
+    }
+
+    @Override
     public void save(String reason) {
         throw refusal();
     }

@@ -33,12 +33,13 @@ class PromotionsTest {
         }
         assertThat(promotions.fields(20_000)).isEmpty();
 
-        promotions.promoted(FORMER, primaryFailed, 17_000, Promotions.Loss.POSSIBLE, 7, 20_000);
+        promotions.promoted(FORMER, primaryFailed, 17_000, Promotions.Loss.POSSIBLE, 7, 90, 20_000);
 
         assertThat(promotions.fields(20_500))
                 .containsEntry("promotion_cause", cause)
                 .containsEntry("promotion_loss", cause.equals("planned") ? "none" : "possible")
                 .containsEntry("promotion_data_time_ms", "7")
+                .containsEntry("promotion_missed_bytes", cause.equals("planned") ? "0" : "90")
                 .containsEntry("promotion_duration_ms", durationMs)
                 .containsEntry("promotion_ms_ago", "500");
     }

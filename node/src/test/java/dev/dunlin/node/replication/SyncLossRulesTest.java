@@ -39,5 +39,7 @@ class SyncLossRulesTest {
                         shared < 0 ? OptionalLong.empty() : OptionalLong.of(shared));
 
         assertThat(SyncLossRules.of(history(5), 100, offer)).isEqualTo(expected);
+        assertThat(SyncLossRules.of(ReplicationId.DIVERGED, 100, offer))
+                .isEqualTo(SyncLossRules.Loss.UNKNOWN);
     }
 }

@@ -49,6 +49,9 @@ public record SetAsideCopy(
     /// The reason for data that a full sync replaces.
     public static final String REPLACED = "replaced";
 
+    /// The reason for the keys of slots that another shard has claimed without a migration.
+    public static final String CLAIMED = "claimed";
+
     /// The reason for data that a recovery replaces.
     public static final String RECOVERY = "recovery";
 

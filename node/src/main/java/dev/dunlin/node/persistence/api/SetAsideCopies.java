@@ -1,15 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.api;
 
+import dev.dunlin.base.cluster.SlotSet;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// The data that the node sets aside, as commands see it (ADR 68).
+/// The data that the node sets aside, as commands and slot migrations see it (ADR 68).
 ///
 /// Thread: called on the node's loop, and so are all callbacks, after the running command.
 public interface SetAsideCopies {
     /// The most that [#read] returns.
     int READ_BYTES_MAX = 1 << 20;
+
+    /// The keys of slots that another shard has claimed without a migration. They stay in memory until they are set aside.
+    interface Claimed {
+        /// {@return the slots whose keys must not be deleted yet}
+        SlotSet slots();
+
+        void add(SlotSet claimed);
+
+        /// The keys of these slots need no copy any more, because they stay in the shard.
+        void remove(SlotSet kept);
+    }
+
+    Claimed claimedKeys();
 
     /// Begins to set the data in memory aside, unless it is empty, has a copy, or one is being written. See also [dev.dunlin.base.cluster.SetAsideCopy#DAMAGED].
     void save(String reason);

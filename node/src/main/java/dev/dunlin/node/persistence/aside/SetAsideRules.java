@@ -16,9 +16,13 @@ public record SetAsideRules(long limitBytes) {
     /// Each copy is a line of INFO.
     static final int COPIES_MAX = 100;
 
-    /// A reset of a lost node, a full sync and `clusterctl recover` give these reasons, and wait for the copy.
+    /// A reset of a lost node, a full sync, the loss of slots and `clusterctl recover` give these reasons, and wait for the copy.
     private static final Set<String> RECOVERY_REASONS =
-            Set.of(SetAsideCopy.LOST, SetAsideCopy.REPLACED, SetAsideCopy.RECOVERY);
+            Set.of(
+                    SetAsideCopy.LOST,
+                    SetAsideCopy.REPLACED,
+                    SetAsideCopy.CLAIMED,
+                    SetAsideCopy.RECOVERY);
 
     /// What is left for one more copy.
     ///

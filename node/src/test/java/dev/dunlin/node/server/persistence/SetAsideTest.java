@@ -317,6 +317,8 @@ class SetAsideTest {
         LogPosition last = requireNonNull(copy.position());
         assertThat(lineage(promoted).endOf(last.history())).isBetween(1L, last.offset() - 1);
         assertThat(copies(formerPrimary)).isEmpty();
+        assertThat(Long.parseLong(info(formerPrimary, "dropped_log_bytes")))
+                .isGreaterThanOrEqualTo("*3\r\n$3\r\nSET\r\n$4\r\nlast\r\n$1\r\n1\r\n".length());
 
         TestNodes.awaitLink(formerReplica);
         String history = info(promoted, "master_replid");

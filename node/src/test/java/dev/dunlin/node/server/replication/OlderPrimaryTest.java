@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A standalone primary comes back with less data than its replica has.
@@ -88,12 +89,14 @@ class OlderPrimaryTest {
         assertThat(ask(restarted, "EXISTS", "new")).isEqualTo(":1");
     }
 
-    @Test
-    void givenTheDefault_whenThePrimaryComesBackEmpty_thenTheReplicaCountsItAndFollows()
-            throws Exception {
+    @ParameterizedTest
+    @CsvSource({"noeviction, 1", "volatile-lru, 1", "allkeys-lru, 0"})
+    void givenTheDefault_whenThePrimaryComesBackEmpty_thenTheReplicaFollowsAndOnlyACacheKeepsNoCopy(
+            String policy, int copies) throws Exception {
         Node primary = start("primary");
         String port = Integer.toString(primary.port());
         Node replica = replicaOf(port, "no");
+        ask(replica, "CONFIG", "SET", "maxmemory-policy", policy);
         writeReplicated(primary, replica, "k");
         primary.close();
 
@@ -101,6 +104,9 @@ class OlderPrimaryTest {
 
         Await.until("it follows", () -> ask(replica, "DBSIZE").equals(":0"));
         assertThat(info(replica, "total_older_primaries")).isEqualTo("1");
+        assertThat(ask(replica, "INFO", "persistence").lines())
+                .filteredOn(line -> line.contains("reason=replaced") && line.contains("keys=1"))
+                .hasSize(copies);
     }
 
     @Test
@@ -126,5 +132,6 @@ class OlderPrimaryTest {
         ask(replica, "REPLICAOF", "127.0.0.1", Integer.toString(other.port()));
         Await.until("it follows the other", () -> ask(replica, "DBSIZE").equals(":0"));
         assertThat(info(replica, "total_older_primaries")).isEqualTo("0");
+        assertThat(dir.resolve("replica/set-aside")).doesNotExist();
     }
 }
