@@ -190,7 +190,8 @@ final class ImportCommand implements Callable<Integer> {
     }
 
     private Results.Result work(DataRun run) throws IOException {
-        Load load = target.load(session, cluster, run);
+        Load load =
+                target.load(session, cluster, node.staging(session.environment(), null, run), run);
         if (releaseTimes) {
             load.releaseTimes();
             return Results.timesReleased();

@@ -161,6 +161,7 @@ final class RestoreCommand implements Callable<Integer> {
                         undo == null ? keys : undo.writes().keys(),
                         chosen,
                         onlyMissing,
+                        node.staging(session.environment(), replay.memoryMb, run),
                         run);
         Store store = place.store(session.environment(), run);
         if (time == null && !configuration.only) {
@@ -270,11 +271,7 @@ final class RestoreCommand implements Callable<Integer> {
         var source = LoadSource.of(backup, Optional.ofNullable(point).map(PointInTime::time));
         Preview preview = target.preview(source, session, cluster, run);
         LoadCounts tally =
-                load.restore(
-                        backup.inputs(),
-                        point == null ? List.of() : List.of(point),
-                        node.staging(session.environment(), replay.memoryMb, run),
-                        preview);
+                load.restore(backup.inputs(), point == null ? List.of() : List.of(point), preview);
         CopyVerdict verdict = load.verdict(tally);
         run.conclude(verdict);
         if (verdict.passes()

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/// An empty node on loopback. `import --check` asks it for its commands, and a restore may replay a log in it. It has a random password and saves nothing.
+/// An empty node on loopback. `import --check` asks it for its commands, and a load may measure its data or replay a log in it. It has a random password and saves nothing.
 ///
 /// Thread: the command's.
 public final class ScratchNode implements Closeable {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.base.Digests;
+import dev.dunlin.base.cluster.Info;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.SystemTest;
@@ -137,7 +138,32 @@ class BackupTest {
         }
     }
 
-    /// With `--match`, only the content of the file counts, as in an import from Redis.
+    /// Both take several times as much memory as in the file. The temporary node has room for a fraction of them.
+    @Test
+    void givenStreamsAndDocumentsThatDoNotFit_whenRestoredByName_thenTheTargetKeepsItsKeys(
+            @TempDir Path temp) throws Exception {
+        try (var node = TestServers.ofOneShard(temp)) {
+            String fill =
+                    "for i=1,8000 do redis.call('XADD',KEYS[1]..'s'..i,'*','job',i) "
+                            + "redis.call('JSON.SET',KEYS[1]..'j'..i,'$','['..string.rep('{\"a\":1},',50)..'1]') end";
+            node.call("EVAL", fill, 1, "{k}");
+            long usedBytes = Long.parseLong(Info.parse(node.run("INFO memory")).get("used_memory"));
+            backUp(node);
+            Object[] restore = {
+                "restore", place, "--match", "{k}*", "--flush", "--yes", "--replay-memory", 8
+            };
+            node.run(
+                    "FLUSHALL SYNC", "SET precious 1", "CONFIG SET maxmemory " + usedBytes * 3 / 4);
+
+            assertThat(node.clusterctl(4, (Object) restore)).contains("not enough memory");
+            assertThat(node.contents()).containsOnlyKeys("precious");
+
+            node.run("CONFIG SET maxmemory " + usedBytes * 5 / 4);
+            node.clusterctl(0, (Object) restore);
+            assertThat(node.run("DBSIZE")).isEqualTo("16000");
+        }
+    }
+
     @Test
     void givenSketchesOrArraysThatDoNotFit_whenRestoredByName_thenNothingIsWritten(
             @TempDir Path temp) throws Exception {
@@ -183,7 +209,7 @@ class BackupTest {
             node.clusterctl(0, "restore", place, "--slots", "3300", "--yes");
             assertThat(node.run("DBSIZE")).isEqualTo("20130");
 
-            // A sample is unlikely to have one of the large keys.
+            // A sample would be unlikely to have one of the large keys.
             node.run("FLUSHALL SYNC");
             node.call("EVAL", fill, 1, "{a}", 20_000, 1);
             node.call("EVAL", fill, 1, "{b}", 40_000, 1);

@@ -374,6 +374,44 @@ class ImportTest {
     }
 
     @Test
+    void givenALogWhoseResultDoesNotFit_whenImportedWithFlush_thenTheTargetIsNotTouched()
+            throws Exception {
+        TestServers small = redis("--maxmemory", "3mb");
+        small.run("SET precious 1");
+
+        assertThat(
+                        small.clusterctl(
+                                4,
+                                "import",
+                                log("SETRANGE a 4000000 x", "SET b 1"),
+                                "--flush",
+                                "--yes"))
+                .contains("not enough memory", "nothing was changed");
+        assertThat(small.contents()).containsOnlyKeys("precious");
+
+        small.clusterctl(
+                0, "import", log("SETRANGE a 4000000 x", "SET b 1", "DEL a"), "--flush", "--yes");
+        assertThat(small.contents()).containsOnlyKeys("b");
+    }
+
+    /// A Dunlin node needs less than half as much for them.
+    @Test
+    void givenTinyKeysThatDoNotFitIntoRedis_whenImportedWithFlush_thenTheTargetIsNotTouched()
+            throws Exception {
+        TestServers small = redis();
+        small.run(
+                "DEBUG POPULATE 100000",
+                "SAVE",
+                "FLUSHALL",
+                "SET precious 1",
+                "CONFIG SET maxmemory 7mb");
+
+        small.clusterctl(4, "import", small.directory(0).resolve("dump.rdb"), "--flush", "--yes");
+
+        assertThat(small.contents()).containsOnlyKeys("precious");
+    }
+
+    @Test
     void givenASnapshotThatDoesNotFit_whenImportedWithFlush_thenTheTargetIsNotTouched()
             throws Exception {
         TestServers large = redis();

@@ -59,7 +59,7 @@ public final class NodeOptions {
                 MAIN);
     }
 
-    /// {@return what replays a log in a temporary node, which starts only if it is needed}
+    /// {@return what replays a log or measures data in a temporary node, which starts only if it is needed}
     ///
     /// @param memoryMb for that node's data; null for a share of this machine's memory
     public Staging staging(Environment environment, @Nullable Integer memoryMb, DataRun run) {

@@ -11,7 +11,7 @@ public final class ReplayOptions {
             names = "--replay-memory",
             paramLabel = "MB",
             description =
-                    "Memory for data if the log is replayed in a temporary node. More data is replayed in parts."
+                    "Memory for data in a temporary node, which replays a log or measures the data. More data is taken in parts."
                             + " Default: half of the memory here, less 256 MB.")
     public @Nullable Integer memoryMb;
 

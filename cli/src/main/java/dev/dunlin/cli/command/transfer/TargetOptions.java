@@ -6,6 +6,7 @@ import dev.dunlin.backup.load.model.ChosenSlots;
 import dev.dunlin.backup.load.model.KeyPattern;
 import dev.dunlin.backup.load.model.LoadOptions;
 import dev.dunlin.backup.load.model.OmissionKind;
+import dev.dunlin.backup.load.staging.Staging;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.data.DataRun;
@@ -56,7 +57,7 @@ public final class TargetOptions {
     @Option(
             names = "--skip-memory-check",
             description =
-                    "Write even if the data seems not to fit under the target's maxmemory. With import --scan, also read a key that is larger than the source's free memory.")
+                    "Write without measuring whether the data fits under the target's maxmemory. With import --scan, also read a key that is larger than the source's free memory.")
     boolean skipMemoryCheck;
 
     @Option(
@@ -69,8 +70,9 @@ public final class TargetOptions {
     /// What an error leaves behind while no data has been written.
     public String stateBefore = "nothing was changed";
 
-    public Load load(Session session, DataOptions cluster, DataRun run) throws IOException {
-        return load(session, cluster, null, ChosenSlots.ALL, false, run);
+    public Load load(Session session, DataOptions cluster, Staging staging, DataRun run)
+            throws IOException {
+        return load(session, cluster, null, ChosenSlots.ALL, false, staging, run);
     }
 
     /// @param keys the only ones to take; null for all
@@ -82,6 +84,7 @@ public final class TargetOptions {
             @Nullable KeyPattern keys,
             ChosenSlots slots,
             boolean onlyMissing,
+            Staging staging,
             DataRun run)
             throws IOException {
         if (flush && merge) {
@@ -117,7 +120,7 @@ public final class TargetOptions {
                         skipMemoryCheck,
                         dryRun,
                         acceptsNewerVersions());
-        var load = new Load(cluster.servers(session, run), options, run.progress());
+        var load = new Load(cluster.servers(session, run), options, staging, run.progress());
         run.stateNow(() -> Results.stateOf(load, stateBefore));
         return load;
     }

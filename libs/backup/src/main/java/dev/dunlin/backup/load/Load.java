@@ -72,6 +72,7 @@ public final class Load {
 
     private final Servers servers;
     private final LoadOptions options;
+    private final Staging staging;
     private final Progress progress;
     private final LoadRecorder recorder;
     private final LoadLosses losses = new LoadLosses();
@@ -85,7 +86,8 @@ public final class Load {
     /// Whether later writes may meet a key that was evicted.
     private boolean copiesWrites;
 
-    public Load(Servers servers, LoadOptions options, Progress progress) {
+    public Load(Servers servers, LoadOptions options, Staging staging, Progress progress) {
+        this.staging = staging;
         this.servers = servers;
         this.options = options;
         this.progress = progress;
@@ -177,10 +179,7 @@ public final class Load {
     ///
     /// @param log none, or one that the backup precedes
     public LoadCounts restore(
-            List<? extends Input> backup,
-            List<? extends Input> log,
-            Staging staging,
-            Approval approval)
+            List<? extends Input> backup, List<? extends Input> log, Approval approval)
             throws IOException {
         Target target = target();
         RestoreHold hold = options.merges() ? null : new RestoreHold(target, progress);
@@ -189,8 +188,7 @@ public final class Load {
         if (hold != null) {
             announce(hold, target);
         }
-        Checked data =
-                check(target, backup, log, hold != null && hold.hidesLog(), staging, approval);
+        Checked data = check(target, backup, log, hold != null && hold.hidesLog(), approval);
         requireAccepted(data);
         if (options.dryRun()) {
             return data.trial().tally();
@@ -249,7 +247,6 @@ public final class Load {
             List<? extends Input> backup,
             List<? extends Input> log,
             boolean hidden,
-            Staging staging,
             Approval approval)
             throws IOException {
         List<? extends Input> needed =
@@ -260,11 +257,22 @@ public final class Load {
             }
             return check(target, needed, log, Purpose.RESTORE, approval);
         } catch (NeedsStaging e) {
-            progress.note("the log is replayed in a temporary node, because " + e.getMessage());
-            List<Input> result =
-                    List.of(staging.of(backup, log, target.taken(SlotSet.ALL), options.keys()));
-            return check(target, result, List.of(), Purpose.RESTORE, approval);
+            return checkResult(target, backup, log, Purpose.RESTORE, approval, e);
         }
+    }
+
+    /// Has a temporary node replay the log, and checks what results.
+    private Checked checkResult(
+            Target target,
+            List<? extends Input> inputs,
+            List<? extends Input> log,
+            Purpose purpose,
+            Approval approval,
+            NeedsStaging why)
+            throws IOException {
+        progress.note("the log is replayed in a temporary node, because " + why.getMessage());
+        Input result = staging.of(inputs, log, target.taken(SlotSet.ALL), options);
+        return check(target, List.of(result), List.of(), purpose, approval);
     }
 
     /// A logged command may depend on any key, and on no key that was not there.
@@ -354,7 +362,12 @@ public final class Load {
     public Checked check(Target target, List<? extends Input> inputs, Approval approval)
             throws IOException {
         RestoreHold.requireNone(target, SlotSet.EMPTY);
-        return requireAccepted(check(target, inputs, List.of(), Purpose.COPY, approval));
+        try {
+            return requireAccepted(check(target, inputs, List.of(), Purpose.COPY, approval));
+        } catch (NeedsStaging e) {
+            return requireAccepted(
+                    checkResult(target, inputs, List.of(), Purpose.COPY, approval, e));
+        }
     }
 
     /// Same, if the later writes of the source are copied too.
@@ -447,8 +460,8 @@ public final class Load {
         boolean hasLog = purpose == Purpose.COPY && trial.tally().commands().sum() > 0;
         var memory =
                 new MemoryCheck(
-                        target, options, hasLog ? Purpose.COPY_WITH_WRITES : purpose, progress);
-        fullCache = memory.run(dryRuns);
+                        trial, hasLog ? Purpose.COPY_WITH_WRITES : purpose, staging, progress);
+        fullCache = memory.run(all, dryRuns);
         overfills = memory.overfills();
         KeyChanges changes =
                 new KeyComparison(trial, sample, dryRuns, progress)

@@ -44,7 +44,6 @@ public final class SlotLoad {
     private final List<Shard> planned = new ArrayList<>();
     private final SlotHold hold;
 
-    private final Staging staging;
     private SlotSet kept = SlotSet.EMPTY;
     private Load.@Nullable Checked checked;
 
@@ -60,11 +59,10 @@ public final class SlotLoad {
             boolean skipMemoryCheck,
             Staging staging,
             Progress progress) {
-        this.staging = staging;
         this.servers = servers;
         this.progress = progress;
         options = LoadOptions.ofAll(LoadOptions.Existing.FLUSH, skipMemoryCheck);
-        load = new Load(servers, options, progress);
+        load = new Load(servers, options, staging, progress);
         slotsByNode.forEach((node, slots) ->
                 planned.add(
                         new Shard(
@@ -105,7 +103,7 @@ public final class SlotLoad {
         kept = kept.union(migratedTo(planned));
         var target = new Target(servers, planned, new Target.Scope(hold.slots(), kept, 0, false));
         Load.Checked result =
-                load.check(target, inputs, log, log.isEmpty() || hidesLog(), staging, approval);
+                load.check(target, inputs, log, log.isEmpty() || hidesLog(), approval);
         checked = result;
         origins =
                 (log.isEmpty() ? inputs : log)

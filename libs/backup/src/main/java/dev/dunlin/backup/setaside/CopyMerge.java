@@ -38,7 +38,7 @@ public final class CopyMerge {
             Resources open,
             Progress progress)
             throws IOException {
-        load = new Load(servers, options, progress);
+        load = new Load(servers, options, staging, progress);
         Path source = onlyFileIn(files);
         try {
             Input input = new FileInput(source, open, progress);

@@ -49,8 +49,7 @@ public record NodeMemory(
                 number(info, "used_memory_startup") + number(info, "mem_clients_normal") + backlog;
         long configured = number(info, "maxmemory");
         long maxMemory = Info.number(info, "maxmemory_effective", configured);
-        long ceiling =
-                "dunlin-slab".equals(info.get("mem_allocator")) ? DUNLIN_BYTES_MAX : UNLIMITED;
+        long ceiling = isOfDunlin(info) ? DUNLIN_BYTES_MAX : UNLIMITED;
         return new NodeMemory(
                 used,
                 Math.max(0, used - other),
@@ -61,6 +60,11 @@ public record NodeMemory(
                         : Math.max(0, number(info, "repl_backlog_size") - backlog),
                 !info.getOrDefault("maxmemory_policy", "noeviction").equals("noeviction"),
                 number(info, "evicted_keys"));
+    }
+
+    /// {@return whether the node stores its data as Dunlin does}
+    public static boolean isOfDunlin(Map<String, String> info) {
+        return "dunlin-slab".equals(info.get("mem_allocator"));
     }
 
     /// {@return the same with a limit that a load can rely on} The memory that a process has free now may go to its heap and its buffers.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load.check;
 
+import dev.dunlin.backup.load.model.DataSize;
 import dev.dunlin.backup.load.model.KeyCount;
 import dev.dunlin.backup.load.model.LoadOptions;
 import dev.dunlin.backup.load.replay.Pass;
@@ -18,14 +19,15 @@ import java.util.Set;
 ///
 /// Thread: that of its input.
 public final class DryRunOutput implements Output {
-    /// A source that needed much less than the estimate stores data in another way, such as Redis with compressed lists.
-    private static final double ESTIMATE_SHARE_MIN = 0.6;
-
     private final Target target;
     private final SlotSet.Builder slots = SlotSet.builder();
 
     private final Set<Integer> databases = new HashSet<>();
-    private final List<Footprint> footprints;
+
+    // By the index of the target's shard.
+    private final List<DataSize> snapshotSizes;
+    private final List<DataSize> logSizes;
+
     private final LoadedLibraries libraries = new LoadedLibraries();
     private final ExistingKeys existing;
     private final ExistingKeys deleted;
@@ -33,12 +35,6 @@ public final class DryRunOutput implements Output {
     private final KeySample sample;
     private final KeyCount.Counter keys = new KeyCount.Counter();
     private long savedMs;
-    private long sourceBytes = Long.MAX_VALUE;
-
-    // What a Dunlin source needed for so many keys.
-    private long measuredBytes;
-    private long measuredKeys;
-    private boolean ofDunlin;
 
     /// @param sample is shared by all inputs
     public DryRunOutput(Pass trial, KeySample sample) {
@@ -47,31 +43,23 @@ public final class DryRunOutput implements Output {
         this.sample = sample;
         this.existing = new ExistingKeys(target);
         this.deleted = new ExistingKeys(target);
-        this.footprints = target.shards().stream().map(_ -> new Footprint()).toList();
+        this.snapshotSizes = target.shards().stream().map(_ -> new DataSize()).toList();
+        this.logSizes = target.shards().stream().map(_ -> new DataSize()).toList();
     }
 
-    /// {@return what would have been written to the shard with this index}
-    public Footprint footprint(int shard) {
-        return footprints.get(shard);
+    /// {@return what the snapshot would have written to the shard with this index}
+    public DataSize snapshotSize(int shard) {
+        return snapshotSizes.get(shard);
     }
 
-    /// {@return the memory that the snapshot's keys need in the shard with this index} Together, they are taken to need no more than on their source,
-    /// except for the growth of sorted sets and sketches. If that was a Dunlin node, they need no less either, whatever their types.
-    long snapshotBytes(int shard) {
-        double all = footprints.stream().mapToLong(Footprint::snapshotBytes).sum();
-        double most =
-                (double) sourceBytes + footprints.stream().mapToLong(Footprint::growthBytes).sum();
-        if (!ofDunlin) {
-            // Redis does not count the memory of t-digests.
-            most += footprints.stream().mapToLong(Footprint::sketchBytes).sum();
-        }
-        double least = (double) measuredBytes * keys.total().count() / Math.max(1, measuredKeys);
-        return (long)
-                (footprint(shard).snapshotBytes()
-                        * (options.existing() == LoadOptions.Existing.KEEP
-                                ? existing.missingShare()
-                                : 1)
-                        * Math.max(least / all, Math.clamp(most / all, ESTIMATE_SHARE_MIN, 1)));
+    /// Same for the log.
+    public DataSize logSize(int shard) {
+        return logSizes.get(shard);
+    }
+
+    /// {@return the share of the snapshot's keys that is written}
+    double writtenShare() {
+        return options.existing() == LoadOptions.Existing.KEEP ? existing.missingShare() : 1;
     }
 
     /// {@return whether a key of the snapshot may take the place of one that the target has}
@@ -136,7 +124,7 @@ public final class DryRunOutput implements Output {
 
     @Override
     public void sketch(int slot, long bytes) {
-        footprint(target.owner(slot)).expectSketch(bytes);
+        snapshotSize(target.owner(slot)).addSketch(bytes);
     }
 
     @Override
@@ -150,29 +138,17 @@ public final class DryRunOutput implements Output {
     }
 
     @Override
-    public void sourceMemory(long bytes, long sourceKeys, boolean onlyData) {
-        // An input may have several snapshots.
-        sourceBytes = bytes + (sourceBytes == Long.MAX_VALUE ? 0 : sourceBytes);
-        ofDunlin = onlyData;
-        // Keys that are chosen by their name or database can be much smaller than the others.
-        if (onlyData && options.keys() == null && options.database() == null) {
-            measuredBytes += bytes;
-            measuredKeys += sourceKeys;
-        }
-    }
-
-    @Override
     public void send(int database, int slot, List<byte[]> command) throws IOException {
         slots.add(slot);
         sendToAll(database, command);
-        footprint(target.owner(slot)).addLogged(command);
+        logSize(target.owner(slot)).addLogged(command);
     }
 
     @Override
     public void rebuild(int database, int slot, List<byte[]> command) throws IOException {
         slots.add(slot);
         require(database, command);
-        footprint(target.owner(slot)).addRebuilding(command);
+        snapshotSize(target.owner(slot)).addRebuilding(command);
     }
 
     @Override

@@ -1,11 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load.check;
 
+import dev.dunlin.backup.load.model.DataSize;
 import dev.dunlin.backup.load.model.LoadOptions;
+import dev.dunlin.backup.load.replay.Input;
+import dev.dunlin.backup.load.replay.NeedsStaging;
+import dev.dunlin.backup.load.replay.Pass;
+import dev.dunlin.backup.load.staging.MemoryMeter;
+import dev.dunlin.backup.load.staging.Staging;
 import dev.dunlin.backup.load.write.Probes;
 import dev.dunlin.backup.load.write.Target;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.run.Resources;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Shard;
@@ -14,9 +21,14 @@ import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.NodeMemory;
 import dev.dunlin.base.cluster.SlotSet;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/// Compares the data of a trial run with the memory and the disks of the target's primaries and replicas.
+/// Compares the data of a trial run with the memory and the disks of the target's primaries and replicas. Unless an upper bound of the data
+/// clearly fits, the data is measured in a temporary node (ADR 58).
 ///
 /// Thread: the caller's.
 public final class MemoryCheck {
@@ -28,6 +40,9 @@ public final class MemoryCheck {
 
     /// With [Probes#OVERFILL], a node takes this part of its limit in addition.
     private static final int OVERFILL_PART = 16;
+
+    /// The table of a slot, which the temporary node lacks because it is no cluster.
+    private static final int SLOT_BYTES = 96;
 
     private static final String NO_EVICTION =
             "the target must not evict keys while later writes are copied, so raise maxmemory until the switch, or import only a snapshot or a scan";
@@ -42,36 +57,45 @@ public final class MemoryCheck {
         COPY_WITH_WRITES
     }
 
+    /// An input, and what its trial run has found.
+    private record Tried(Input input, DryRunOutput dryRun) {}
+
+    /// @param overwritingBytes the part of `snapshotBytes` that may replace keys of the target
+    private record Measured(long snapshotBytes, long overwritingBytes) {}
+
+    private final Pass trial;
     private final Target target;
     private final LoadOptions options;
     private final Progress progress;
     private final Purpose purpose;
+    private final Staging staging;
+    private final Resources temporaryNode = new Resources();
+    private @Nullable MemoryMeter meter;
     private boolean overfills;
 
-    public MemoryCheck(Target target, LoadOptions options, Purpose purpose, Progress progress) {
+    public MemoryCheck(Pass trial, Purpose purpose, Staging staging, Progress progress) {
+        this.trial = trial;
+        this.target = trial.target();
+        this.options = trial.options();
         this.purpose = purpose;
-        this.target = target;
-        this.options = options;
+        this.staging = staging;
         this.progress = progress;
     }
 
-    /// Throws if a shard cannot hold its part, and warns if that is in doubt.
+    /// Throws if a shard cannot hold its part, and warns if it will be nearly full.
     ///
+    /// @param dryRuns one for each input
     /// @return whether a shard will be a full cache, which may evict keys for its buffers and its backlog
-    public boolean run(List<DryRunOutput> dryRuns) throws IOException {
+    /// @throws NeedsStaging if the load deletes keys, and may then fail in its log
+    public boolean run(List<Input> all, List<DryRunOutput> dryRuns) throws IOException {
+        List<Tried> inputs =
+                IntStream.range(0, all.size())
+                        .mapToObj(i -> new Tried(all.get(i), dryRuns.get(i)))
+                        .toList();
         boolean fullCache = false;
-        for (int i = 0; i < target.shards().size(); i++) {
-            long snapshotBytes = 0;
-            long overwritingBytes = 0;
-            long logBytes = 0;
-            for (DryRunOutput dryRun : dryRuns) {
-                snapshotBytes += dryRun.snapshotBytes(i);
-                overwritingBytes += dryRun.mayOverwrite() ? dryRun.snapshotBytes(i) : 0;
-                logBytes += dryRun.footprint(i).logBytes();
-            }
-            if (snapshotBytes + logBytes > 0) {
-                fullCache |=
-                        check(target.shards().get(i), snapshotBytes, overwritingBytes, logBytes);
+        try (temporaryNode) {
+            for (int i = 0; i < target.shards().size(); i++) {
+                fullCache |= check(i, inputs);
             }
         }
         return fullCache;
@@ -82,25 +106,61 @@ public final class MemoryCheck {
         return overfills;
     }
 
-    private boolean check(Shard shard, long snapshotBytes, long overwritingBytes, long logBytes)
-            throws IOException {
+    private boolean check(int index, List<Tried> inputs) throws IOException {
+        var snapshot = new DataSize();
+        var log = new DataSize();
+        for (Tried each : inputs) {
+            snapshot.add(each.dryRun().snapshotSize(index));
+            log.add(each.dryRun().logSize(index));
+        }
+        long bytesMax = snapshot.memoryBytesMax() + log.memoryBytesMax();
+        if (bytesMax == 0 && !hasUncountedKeys()) {
+            return false;
+        }
+        Shard shard = target.shards().get(index);
         ServerInfo info = target.servers().info(shard);
         NodeMemory memory = NodeMemory.forLoad(info.fields());
-        warnOfDisk(shard, info, snapshotBytes + logBytes);
+        warnOfDisk(shard, info, snapshot.bytes() + log.bytes());
+        Map<HostPort, Long> smallerReplicas = replicasBelow(shard, memory.limitBytes());
+        long leastLimit = smallerReplicas.values().stream().reduce(memory.limitBytes(), Math::min);
         boolean merge = options.merges();
-        boolean inDoubt =
-                NodeMemory.isTight(
-                        memory.usedBytesWith(snapshotBytes + logBytes), memory.limitBytes());
-        long flushed =
-                merge
-                        ? 0
-                        : (long)
-                                (memory.dataBytes()
-                                        * replacedShare(shard, info, memory.dataBytes(), inDoubt));
+        long surelyFlushed = !merge && target.isWhole() ? memory.dataBytes() : 0;
+        boolean deletes = !merge && target.keys(shard) > 0;
+        if (!NodeMemory.isTight(memory.usedBytesWith(bytesMax) - surelyFlushed, leastLimit)
+                && !(deletes && hasUncountedKeys())) {
+            return false;
+        }
+        boolean mayOverfill =
+                purpose == Purpose.RESTORE
+                        && !merge
+                        && (target.isWhole() || target.keys(shard) == info.keys())
+                        && Probes.mayOverfill(target);
+        if (options.skipMemoryCheck()) {
+            progress.note("warning: the data may not fit into " + shard.address());
+            overfills |= mayOverfill;
+            return false;
+        }
+
+        long flushed = merge ? 0 : flushedBytes(shard, info, memory.dataBytes());
+        Measured measured = measure(index, inputs);
+        long snapshotBytes =
+                deletes && !NodeMemory.isOfDunlin(info.fields())
+                        ? snapshot.inRedisBytesMax(measured.snapshotBytes())
+                        : measured.snapshotBytes();
+        long logBytes = log.bytes();
+        if (deletes
+                && log.memoryBytesMax() > 0
+                && NodeMemory.isTight(
+                        memory.usedBytesWith(snapshotBytes + log.memoryBytesMax()) - flushed,
+                        leastLimit)) {
+            throw new NeedsStaging("its result might not fit into " + shard.address());
+        }
 
         // A merge may replace keys. Count on that only where being wrong evicts nothing.
         long replaced =
-                merge && !memory.evicts() ? Math.min(memory.dataBytes(), overwritingBytes) : 0;
+                merge && !memory.evicts()
+                        ? Math.min(memory.dataBytes(), measured.overwritingBytes())
+                        : 0;
         long likely =
                 snapshotBytes == 0 ? 0 : memory.usedBytesWith(snapshotBytes) - flushed - replaced;
         long most = memory.usedBytesWith(snapshotBytes + logBytes) - flushed;
@@ -114,14 +174,11 @@ public final class MemoryCheck {
                         && snapshotBytes - memory.limitBytes()
                                 <= memory.limitBytes() / CACHE_EXCESS_PART;
         boolean fullNode =
-                purpose == Purpose.RESTORE
-                        && !merge
+                mayOverfill
                         && NodeMemory.isTight(most, memory.limitBytes())
                         && likely - memory.limitBytes() <= memory.limitBytes() / OVERFILL_PART
                         && snapshotBytes - memory.limitBytes()
-                                <= memory.limitBytes() / CACHE_EXCESS_PART
-                        && (target.isWhole() || target.keys(shard) == info.keys())
-                        && Probes.mayOverfill(target);
+                                <= memory.limitBytes() / CACHE_EXCESS_PART;
         overfills |= fullNode;
         if (fullCache && purpose == Purpose.COPY_WITH_WRITES) {
             fullCache = false;
@@ -144,14 +201,60 @@ public final class MemoryCheck {
                     memory.limitBytes(),
                     memory.limitedByProcess() ? NodeMemory.MORE_PROCESS_MEMORY : Link.MORE_MEMORY);
         }
-        for (HostPort replica :
-                target.isCluster() ? target.servers().replicas(shard) : List.<HostPort>of()) {
-            long limit = limitOf(replica);
-            if (limit < memory.limitBytes()) {
-                compare("the replica " + replica, likely, most, limit, Link.MORE_MEMORY);
-            }
+        for (var replica : smallerReplicas.entrySet()) {
+            compare(
+                    "the replica " + replica.getKey(),
+                    likely,
+                    most,
+                    replica.getValue(),
+                    Link.MORE_MEMORY);
         }
         return fullCache;
+    }
+
+    private boolean hasLog() {
+        return purpose == Purpose.COPY_WITH_WRITES || trial.log() != Pass.Log.NONE;
+    }
+
+    /// A trial learns only after the snapshot that a log follows, and has by then left out the expired keys that this may need.
+    private boolean hasUncountedKeys() {
+        return hasLog() && trial.tally().expired().sum() > 0;
+    }
+
+    private Measured measure(int index, List<Tried> inputs) throws IOException {
+        Shard shard = target.shards().get(index);
+        SlotSet slots = target.taken(shard.slots());
+        List<Tried> needed =
+                inputs.stream()
+                        .filter(each -> each.input().slots().intersects(slots))
+                        .filter(each ->
+                                each.dryRun().snapshotSize(index).memoryBytesMax() > 0
+                                        || hasUncountedKeys())
+                        .filter(each -> each.dryRun().writtenShare() > 0)
+                        .toList();
+        long snapshotBytes = 0;
+        long overwritingBytes = 0;
+        for (Tried each : needed) {
+            DryRunOutput dryRun = each.dryRun();
+            if (meter == null) {
+                meter = staging.meter(target, temporaryNode);
+            }
+            var phase = progress.begin("measuring for " + shard.address(), each.input().bytes());
+            long bytes =
+                    meter.measure(
+                            each.input(),
+                            slots,
+                            options,
+                            hasLog() ? Pass.Log.HIDDEN : Pass.Log.NONE,
+                            phase);
+            if (target.isCluster()) {
+                bytes += (long) SLOT_BYTES * dryRun.slots().intersect(slots).count();
+            }
+            bytes = (long) (bytes * dryRun.writtenShare());
+            snapshotBytes += bytes;
+            overwritingBytes += dryRun.mayOverwrite() ? bytes : 0;
+        }
+        return new Measured(snapshotBytes, overwritingBytes);
     }
 
     /// It only warns, because the file's size differs much from that in memory. A flush frees no space before the next rewrite.
@@ -166,24 +269,29 @@ public final class MemoryCheck {
         }
     }
 
-    /// {@return the part of a shard's data that is deleted first}
-    ///
-    /// @param measure whether it matters enough to ask for the sizes of keys. Otherwise they are taken to be the same in all slots
-    private double replacedShare(Shard shard, ServerInfo info, long dataBytes, boolean measure)
-            throws IOException {
-        if (target.isWhole()) {
-            return 1;
+    /// {@return the memory that the load frees before it writes}
+    private long flushedBytes(Shard shard, ServerInfo info, long dataBytes) throws IOException {
+        double ofKeys =
+                target.isWhole()
+                        ? 1
+                        : Math.min(1, (double) target.keys(shard) / Math.max(1, info.keys()));
+        long byCount = (long) (dataBytes * ofKeys);
+        if (ofKeys == 0 || ofKeys == 1) {
+            return byCount;
         }
-        double ofKeys = Math.min(1, (double) target.keys(shard) / Math.max(1, info.keys()));
-        if (!measure || ofKeys == 0 || ofKeys == 1) {
-            return ofKeys;
+        // Slots that refuse clients have only what an interrupted load has left.
+        return Math.min(dataBytes, SlotMemory.ofReplacedKeys(target, shard).orElse(byCount));
+    }
+
+    /// {@return the limits of those replicas that have a lower one}
+    private Map<HostPort, Long> replicasBelow(Shard shard, long limitBytes) throws IOException {
+        Map<HostPort, Long> limits = new LinkedHashMap<>();
+        for (HostPort replica :
+                target.isCluster() ? target.servers().replicas(shard) : List.<HostPort>of()) {
+            limits.put(replica, limitOf(replica));
         }
-        try (Link link = target.servers().connect(shard.address())) {
-            SlotSet replaced = target.taken(shard.slots()).minus(target.kept());
-            return SlotMemory.share(
-                            link, info.databases().keySet(), shard.slots(), replaced, dataBytes)
-                    .orElse(ofKeys);
-        }
+        limits.values().removeIf(limit -> limit >= limitBytes);
+        return limits;
     }
 
     private long limitOf(HostPort replica) {
@@ -206,11 +314,11 @@ public final class MemoryCheck {
                         || (!options.merges()
                                 && target.isWhole()
                                 && likely <= limit - BUFFER_BYTES);
-        if (!fits && !options.skipMemoryCheck()) {
+        if (!fits) {
             throw new BackupException(
                     BackupException.Kind.PRECONDITION,
                     "not enough memory: " + NodeMemory.comparison(node, likely, limit),
-                    remedy + "; if the estimate is too high, --skip-memory-check tries anyway");
+                    remedy + "; --skip-memory-check tries anyway, and may fail halfway");
         }
         if (NodeMemory.isTight(most, limit)) {
             progress.note(

@@ -14,6 +14,7 @@ import dev.dunlin.backup.load.replay.Replay;
 import dev.dunlin.backup.load.replay.ServerInput;
 import dev.dunlin.backup.load.scan.ScanCoverage;
 import dev.dunlin.backup.load.scan.SourceScan;
+import dev.dunlin.backup.load.staging.MemoryMeter;
 import dev.dunlin.backup.load.write.Target;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Progress;
@@ -26,6 +27,7 @@ import dev.dunlin.backup.server.TrackingLink;
 import dev.dunlin.backup.source.BudgetedLink;
 import dev.dunlin.backup.source.ReadBudget;
 import dev.dunlin.base.advice.AdvisedCommand;
+import dev.dunlin.base.cluster.SlotSet;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,6 +63,7 @@ public final class Survey {
     private static final String CALLS = "cmdstat_";
 
     private final Target target;
+    private final MemoryMeter meter;
     private final Pass pass;
     private final Progress progress;
     private final List<DryRunOutput> dryRuns = new ArrayList<>();
@@ -75,10 +78,12 @@ public final class Survey {
     private final ReadBudget budget = new ReadBudget(warnings::add, false);
     private @Nullable String noTracking;
     private boolean complete = true;
+    private long memoryBytes;
 
-    /// @param node a standalone Dunlin node; nothing is written to it
+    /// @param node an empty standalone Dunlin node, in which the data is measured
     public Survey(Servers node, boolean newerVersions, Progress progress) throws IOException {
         this.target = new Target(node);
+        this.meter = new MemoryMeter(node);
         this.progress = progress;
         var options =
                 new LoadOptions(
@@ -95,12 +100,14 @@ public final class Survey {
 
     /// Reads files to their end, or to the first thing that cannot be read.
     public void read(List<? extends Input> inputs) throws IOException {
-        var phase = progress.begin("checking", inputs.stream().mapToLong(Input::bytes).sum());
+        var phase = progress.begin("checking", inputs.stream().mapToLong(Input::bytes).sum() * 2);
         for (Input input : inputs) {
             var dryRun = new DryRunOutput(pass, new KeySample(1));
             dryRuns.add(dryRun);
             try {
                 input.read(new Replay(pass, input, dryRun), phase);
+                memoryBytes +=
+                        meter.measure(input, SlotSet.ALL, pass.options(), Pass.Log.NONE, phase);
             } catch (BackupException e) {
                 note(e);
             }
@@ -245,8 +252,8 @@ public final class Survey {
         return new Facts(
                 complete,
                 pass.tally().keys().sum(),
-                dryRuns.stream().mapToLong(dryRun -> dryRun.footprint(0).snapshotBytes()).sum(),
-                dryRuns.stream().mapToLong(dryRun -> dryRun.footprint(0).logBytes()).sum(),
+                memoryBytes,
+                dryRuns.stream().mapToLong(dryRun -> dryRun.logSize(0).bytes()).sum(),
                 databases,
                 pass.tally().crossSlot().sum(),
                 multiKeyCommands);

@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param keys the only keys of snapshots to take, and then no functions; null for all
 /// @param slots the only slots to change; unless that is all of them, no functions are taken
 /// @param accepted the omissions that neither refuse the load nor make it fail
-/// @param skipMemoryCheck whether data that seems too large for the target gets a warning instead
-///     of a refusal
+/// @param skipMemoryCheck whether data that may not fit into the target gets a warning, instead of being measured
 /// @param newerVersions whether RDB versions that are newer than all known ones are tried, whatever the target says
 public record LoadOptions(
         Existing existing,
@@ -42,6 +41,18 @@ public record LoadOptions(
     public LoadOptions accepting(Set<OmissionKind> kinds) {
         return new LoadOptions(
                 existing, database, keys, slots, kinds, skipMemoryCheck, dryRun, newerVersions);
+    }
+
+    /// {@return options that write the same keys into an empty node, from inputs that have passed their check}
+    public LoadOptions forMeasuring() {
+        return new LoadOptions(
+                Existing.REFUSE, database, keys, ChosenSlots.ALL, accepted, true, false, true);
+    }
+
+    /// {@return options that write all keys into an empty node, because a logged command may depend on any of them}
+    public LoadOptions forStaging() {
+        return new LoadOptions(
+                Existing.REFUSE, null, null, ChosenSlots.ALL, accepted, true, false, newerVersions);
     }
 
     public boolean accepts(OmissionKind kind) {

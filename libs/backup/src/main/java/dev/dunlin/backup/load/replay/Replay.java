@@ -4,8 +4,9 @@ package dev.dunlin.backup.load.replay;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.backup.load.model.KeyCount;
-import dev.dunlin.backup.load.model.LoadLosses;
+import dev.dunlin.backup.load.model.LoadCounts;
 import dev.dunlin.backup.load.model.OmissionKind;
+import dev.dunlin.backup.load.model.Omissions;
 import dev.dunlin.backup.load.write.DeferredExpiry;
 import dev.dunlin.backup.load.write.KeyWriter;
 import dev.dunlin.backup.load.write.Output;
@@ -92,8 +93,13 @@ public final class Replay {
     }
 
     /// Takes what was lost on the way into the input.
-    public void inherit(LoadLosses earlier) {
-        pass.tally().losses().addAll(earlier);
+    public void inherit(LoadCounts earlier) {
+        pass.tally().losses().addAll(earlier.losses());
+        for (Omissions.Omission omission : earlier.omissions().all()) {
+            if (omission.kind() != null) {
+                pass.tally().losses().add(omission.kind(), omission.what());
+            }
+        }
     }
 
     public LogReplay log() {
@@ -128,15 +134,9 @@ public final class Replay {
             pass.tally().onRepair().accept(repair);
         });
         reader.keepPayloads(ValueRebuild.PAYLOAD_BYTES_MAX);
-        long usedBytes = 0;
-        long entries = 0;
-        boolean ofDunlin = false;
         while (true) {
             switch (reader.next()) {
-                case RdbRecord.Entry entry -> {
-                    entries++;
-                    entry(entry, reader);
-                }
+                case RdbRecord.Entry entry -> entry(entry, reader);
                 case RdbRecord.Function _, RdbRecord.ModuleAux _
                         when !pass.options().takesFunctions() -> {}
                 case RdbRecord.Function(byte[] source) ->
@@ -152,11 +152,6 @@ public final class Replay {
                         when name.equals("repl-offset") && value.matches("\\d{1,18}") ->
                         offset = Long.parseLong(value);
                 case RdbRecord.Aux(String name, String value)
-                        when name.equals("used-mem") && value.matches("[1-9]\\d{0,17}") ->
-                        usedBytes = Long.parseLong(value);
-                case RdbRecord.Aux(String name, String _) when name.startsWith("dunlin-") ->
-                        ofDunlin = true;
-                case RdbRecord.Aux(String name, String value)
                         when name.equals("ctime")
                                 && !input.isStaged()
                                 && value.matches("\\d{1,10}") ->
@@ -167,10 +162,6 @@ public final class Replay {
                 case RdbRecord.Aux(String name, String script) when name.equals("lua") ->
                         out.sendToAll(0, ValueCommands.words("SCRIPT", "LOAD", script));
                 case RdbRecord.End _ -> {
-                    if (usedBytes > 0) {
-                        // A temporary node may not yet have freed what the log has deleted.
-                        out.sourceMemory(usedBytes, entries, ofDunlin && !input.isStaged());
-                    }
                     return reader.offset();
                 }
                 case RdbRecord.ModuleAux aux ->

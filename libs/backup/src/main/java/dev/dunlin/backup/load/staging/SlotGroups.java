@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load.staging;
 
-import dev.dunlin.backup.load.check.Footprint;
+import dev.dunlin.backup.load.model.DataSize;
 import dev.dunlin.backup.load.model.KeyPattern;
 import dev.dunlin.backup.load.replay.UsedSlots;
 import dev.dunlin.backup.load.write.Output;
@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
 final class SlotGroups implements Output {
     /// Slots that commands of the log connect.
     ///
-    /// @param bytes the memory of their keys in the snapshot
+    /// @param bytes the length of their keys and values in the snapshot
     record Group(SlotSet slots, long bytes) {}
 
     private final Target node;
     private final @Nullable KeyPattern keys;
     private final SlotSet.Builder matching = SlotSet.builder();
-    private final Map<Integer, Footprint> footprints = new HashMap<>();
+    private final Map<Integer, DataSize> sizes = new HashMap<>();
 
     /// A forest, in which the slots of a group have the same root.
     private final int[] parents = IntStream.range(0, Slot.COUNT).toArray();
@@ -45,12 +45,12 @@ final class SlotGroups implements Output {
 
     @Override
     public synchronized void sketch(int slot, long bytes) {
-        footprints.computeIfAbsent(slot, _ -> new Footprint()).expectSketch(bytes);
+        sizes.computeIfAbsent(slot, _ -> new DataSize()).addSketch(bytes);
     }
 
     @Override
     public synchronized void rebuild(int database, int slot, List<byte[]> command) {
-        footprints.computeIfAbsent(slot, _ -> new Footprint()).addRebuilding(command);
+        sizes.computeIfAbsent(slot, _ -> new DataSize()).addRebuilding(command);
         if (!CommandText.name(command).equals("XGROUP")) {
             note(command.get(1));
         }
@@ -110,9 +110,9 @@ final class SlotGroups implements Output {
         return new Group(
                 SlotSet.of(slots.stream().mapToInt(Integer::intValue).toArray()),
                 slots.stream()
-                        .map(footprints::get)
+                        .map(sizes::get)
                         .filter(Objects::nonNull)
-                        .mapToLong(Footprint::snapshotBytes)
+                        .mapToLong(DataSize::bytes)
                         .sum());
     }
 }

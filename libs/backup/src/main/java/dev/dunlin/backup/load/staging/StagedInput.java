@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: one at a time.
 final class StagedInput implements Input, Closeable {
-    /// The snapshot's keys of a part take up to this share of the node's memory. The rest is for what the log adds.
-    private static final double SNAPSHOT_SHARE = 0.6;
+    /// The snapshot's keys of a part are as long as this share of the node's memory. The rest is for their overhead, and for what the log adds.
+    private static final double SNAPSHOT_SHARE = 0.4;
 
     private final Pass pass;
     private final List<Input> inputs;
@@ -108,7 +108,7 @@ final class StagedInput implements Input, Closeable {
             }
             phase.addBytes(bytes() / parts.size());
         }
-        replay.inherit(pass.tally().losses());
+        replay.inherit(pass.tally());
     }
 
     /// Replays each part once, and only counts its keys.
@@ -144,6 +144,8 @@ final class StagedInput implements Input, Closeable {
             Input result =
                     ServerInput.download(snapshot, scratch, files, quiet, _ -> {}).getFirst();
             last = result;
+            // The check may need the memory for a node that measures the result.
+            pass.target().flush();
             return result;
         }
     }
@@ -169,9 +171,7 @@ final class StagedInput implements Input, Closeable {
             for (Input input : inputs) {
                 // The first part has the functions of all shards.
                 if (part == 0 || input.slots().intersects(wanted)) {
-                    var replay =
-                            new Replay(
-                                    pass, new Within(input, input.slots().intersect(wanted)), out);
+                    var replay = new Replay(pass, new SlotsOfInput(input, wanted), out);
                     replay.log().savingIn(earlier);
                     input.read(replay, quiet.phase());
                 }
@@ -210,23 +210,5 @@ final class StagedInput implements Input, Closeable {
     @Override
     public void close() throws IOException {
         files.close();
-    }
-
-    /// Some slots of an input.
-    private record Within(Input whole, SlotSet slots) implements Input {
-        @Override
-        public String name() {
-            return whole.name();
-        }
-
-        @Override
-        public long bytes() {
-            return whole.bytes();
-        }
-
-        @Override
-        public void read(Replay replay, Progress.Phase phase) throws IOException {
-            whole.read(replay, phase);
-        }
     }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load.staging;
 
-import dev.dunlin.backup.load.model.KeyPattern;
 import dev.dunlin.backup.load.model.LoadCounts;
 import dev.dunlin.backup.load.model.LoadOptions;
 import dev.dunlin.backup.load.replay.EarlierValues;
@@ -18,14 +17,16 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/// Replays a log in a temporary node, so that the target gets only the result (ADR 58).
+/// Replays a log in a temporary node, so that the target gets only the result, or measures data in one (ADR 58).
 ///
 /// Thread: one at a time.
 public final class Staging {
     /// How many the node needs: the most that a cluster can have, and as many for [EarlierValues].
     public static final int DATABASES = 2 * EarlierValues.FIRST_COPY_DATABASE;
+
+    private static final LoadOptions EVERYTHING =
+            LoadOptions.ofAll(LoadOptions.Existing.REFUSE, true);
 
     /// Starts an empty standalone node. Its `maxmemory` limits how much is replayed at once.
     @FunctionalInterface
@@ -56,39 +57,32 @@ public final class Staging {
     /// Replays `inputs` and then `log`, and keeps nothing.
     public Replayed replay(List<? extends Input> inputs, List<? extends Input> log)
             throws IOException {
-        return of(inputs, log, SlotSet.ALL, null).replayAll();
+        return of(inputs, log, SlotSet.ALL, EVERYTHING).replayAll();
     }
 
     /// {@return the data that inputs with their own logs lead to, as a snapshot}
     public Input of(List<? extends Input> inputs) throws IOException {
-        return of(inputs, List.of(), SlotSet.ALL, null);
+        return of(inputs, List.of(), SlotSet.ALL, EVERYTHING);
     }
 
-    /// Same, with a log that all `inputs` precede. The result may lack other keys than those that are named here.
+    /// Same, with a log that all `inputs` precede. The result may lack other keys than those that `slots` and `options` choose.
     public StagedInput of(
             List<? extends Input> inputs,
             List<? extends Input> log,
             SlotSet slots,
-            @Nullable KeyPattern keys)
+            LoadOptions options)
             throws IOException {
-        progress.begin("starting a temporary node", 0);
-        Servers servers = starter.start(open);
-        List<Shard> shards = servers.shards();
-        servers.ask(
-                shards.getFirst().address(),
-                link -> link.call("CONFIG", "SET", "import-mode", "yes"));
-        var node =
-                new Target(servers, shards, new Target.Scope(SlotSet.ALL, SlotSet.EMPTY, 0, true));
+        Target node = keepingExpired(start(open));
         var pass =
                 new Pass(
                         node,
-                        LoadOptions.ofAll(LoadOptions.Existing.REFUSE, true),
+                        options.forStaging(),
                         inputs.size() == 1 || !log.isEmpty(),
                         Pass.Log.HIDDEN,
                         null,
                         new LoadCounts());
         List<Input> all = Stream.<Input>concat(inputs.stream(), log.stream()).toList();
-        var groups = new SlotGroups(node, keys);
+        var groups = new SlotGroups(node, options.keys());
         var phase =
                 progress.begin(
                         "finding the slots to replay", all.stream().mapToLong(Input::bytes).sum());
@@ -97,5 +91,28 @@ public final class Staging {
         }
         return open.add(
                 new StagedInput(pass, all, slots, groups.neededFor(slots), scratch, progress));
+    }
+
+    /// {@return a meter with a node of its own, which stores values as the target does}
+    ///
+    /// @param until stops that node
+    public MemoryMeter meter(Target target, Resources until) throws IOException {
+        var meter = new MemoryMeter(start(until));
+        meter.encodeLike(target);
+        return meter;
+    }
+
+    private Servers start(Resources until) throws IOException {
+        progress.begin("starting a temporary node", 0);
+        return starter.start(until);
+    }
+
+    /// {@return the temporary node as a target in which no key expires}
+    static Target keepingExpired(Servers servers) throws IOException {
+        List<Shard> shards = servers.shards();
+        servers.ask(
+                shards.getFirst().address(),
+                link -> link.call("CONFIG", "SET", "import-mode", "yes"));
+        return new Target(servers, shards, new Target.Scope(SlotSet.ALL, SlotSet.EMPTY, 0, true));
     }
 }

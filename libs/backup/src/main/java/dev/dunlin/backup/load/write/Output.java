@@ -66,12 +66,6 @@ public interface Output {
     /// Reports the Unix time at which the snapshot was saved.
     default void sourceTime(long savedMs) {}
 
-    /// Reports how much memory the server of a snapshot used for it, once all keys have been read.
-    ///
-    /// @param keys all keys of the snapshot, also those that were left out
-    /// @param onlyData whether nothing but these keys is counted, as a Dunlin node stores them
-    default void sourceMemory(long bytes, long keys, boolean onlyData) {}
-
     /// Sends a command without keys to every shard.
     void sendToAll(int database, List<byte[]> command) throws IOException;
 
