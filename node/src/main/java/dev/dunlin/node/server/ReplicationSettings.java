@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.dunlin.node.config.BufferLimits;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
@@ -101,7 +104,10 @@ public final class ReplicationSettings {
         return seconds > Long.MAX_VALUE / 1000 ? Long.MAX_VALUE : seconds * 1000;
     }
 
+    /// {@return a word for the primary, with one character for each byte}
     private static Optional<String> some(String text) {
-        return text.isEmpty() ? Optional.empty() : Optional.of(text);
+        return text.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new String(text.getBytes(UTF_8), ISO_8859_1));
     }
 }
