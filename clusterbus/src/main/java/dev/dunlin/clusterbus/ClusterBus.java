@@ -184,6 +184,7 @@ public final class ClusterBus implements AutoCloseable {
                             host);
             // No peer may get an answer before the engine knows how new the data is.
             loop.execute(bus::reportHost);
+            config.guard().attach(bus::view);
             server = BusServer.open(network, listenOn(config), bus::onAccepted);
             started = true;
         } finally {

@@ -84,9 +84,8 @@ class ProductionTest {
             assertThat(servers.clusterctl(5, check, "--user", "reader"))
                     .contains("UNKNOWN  restart", "+storedconfig|probe");
             assertThat(servers.clusterctl(5, check))
-                    .contains(
-                            "\"default\" would need no password",
-                            "a restart would change cluster-bus-secret-file\n");
+                    .contains("\"default\" would need no password")
+                    .doesNotContain("cluster-bus-secret-file");
             assertThat(servers.clusterctl(2, check, "--skip", "tsl")).contains("debug, tls, bus");
         }
     }

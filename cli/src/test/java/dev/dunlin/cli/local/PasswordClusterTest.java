@@ -9,6 +9,7 @@ import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,11 +36,20 @@ class PasswordClusterTest {
                         "password")) {
             cluster.up();
             String token = new ClusterSecrets(directory).credentials().token();
-            cluster.ok(
-                    "add-node",
-                    "--replica",
-                    "--node-binary",
-                    Needs.program("redis-server").toString());
+            cluster.ok("add-node", "--replica");
+            String busSecret = assertOneBusSecret(cluster);
+            String[] addRedis = {
+                "add-node",
+                "--replica",
+                "--yes",
+                "--node-binary",
+                Needs.program("redis-server").toString()
+            };
+            assertThat(cluster.cli().run(addRedis).err())
+                    .contains("has a bus secret", "config unset cluster-bus-secret-file");
+            cluster.ok("config", "unset", "cluster-bus-secret-file", "--yes");
+            assertThat(cluster.cli().run("check").out()).contains("NO_BUS_SECRET");
+            cluster.ok(addRedis);
 
             assertThat(cluster.ok("up").out())
                     .contains("REDISCLI_AUTH")
@@ -61,6 +71,7 @@ class PasswordClusterTest {
                 assertThat(SecretChecks.arguments(process.pid())).doesNotContain("planted", token);
             }
             cluster.ok("down");
+            SecretChecks.assertNoFileHas(directory.path().resolve("controlplane"), busSecret);
             SecretChecks.assertNoFileHas(directory.path(), "planted", token);
             try (var files = Files.list(directory.path().resolve("secrets"))) {
                 assertThat(files)
@@ -72,5 +83,28 @@ class PasswordClusterTest {
                                         .isEqualTo("rw-------"));
             }
         }
+    }
+
+    /// {@return the secret that all nodes use}
+    private static String assertOneBusSecret(TestCluster cluster) throws Exception {
+        assertThat(
+                        cluster.ok("call", "INFO", "cluster")
+                                .out()
+                                .lines()
+                                .filter(line -> line.contains("bus_protection:")))
+                .hasSize(4)
+                .allMatch(line -> line.contains("stored_secret"));
+        var secrets = new HashSet<String>();
+        try (var files =
+                Files.find(
+                        cluster.directory(), 3, (file, _) -> file.toString().endsWith(".secret"))) {
+            for (Path file : files.toList()) {
+                assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                        .isEqualTo("rw-------");
+                secrets.add(Files.readString(file).strip());
+            }
+        }
+        assertThat(secrets).hasSize(1);
+        return secrets.iterator().next();
     }
 }

@@ -19,7 +19,7 @@ import javax.crypto.spec.SecretKeySpec;
 /// so a secret can be replaced one node at a time.
 public record BusSecrets(List<String> all) {
 
-    private static final int COUNT_MAX = 4;
+    public static final int COUNT_MAX = 4;
     private static final int CHARS_MIN = 16;
     private static final String MAC = "HmacSHA256";
     private static final int MAC_BYTES = 32;
@@ -32,7 +32,12 @@ public record BusSecrets(List<String> all) {
 
     /// Reads one secret from each line that is not a comment.
     public static BusSecrets read(Path file) throws IOException {
-        List<String> lines = SmallFile.lines(file);
+        return parse(SmallFile.lines(file), file.toString());
+    }
+
+    /// @param source names the lines in an error
+    public static BusSecrets parse(List<String> given, String source) throws IOException {
+        List<String> lines = given;
         // Earlier releases took every line, so a file of nothing but such lines holds secrets.
         if (!lines.stream().allMatch(SmallFile::isComment)) {
             lines = lines.stream().filter(line -> !SmallFile.isComment(line)).toList();
@@ -42,7 +47,7 @@ public record BusSecrets(List<String> all) {
                 || lines.stream().anyMatch(line -> line.length() < CHARS_MIN)) {
             throw new IOException(
                     "%s must have 1 to %d lines, each a secret of at least %d characters; 'openssl rand -hex 32' makes one"
-                            .formatted(file, COUNT_MAX, CHARS_MIN));
+                            .formatted(source, COUNT_MAX, CHARS_MIN));
         }
         return new BusSecrets(lines);
     }

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.transport;
 
+import dev.dunlin.clusterbus.model.ClusterView;
 import io.netty.channel.Channel;
 import java.net.SocketAddress;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Decides who may be at the other end of a link. Thread: called on the bus loop.
 @FunctionalInterface
@@ -20,4 +23,9 @@ public interface LinkGuard {
     default boolean admits(SocketAddress peer) {
         return true;
     }
+
+    /// Called once, before the bus listens.
+    ///
+    /// @param view gives the newest view on any thread; null until the bus has published one
+    default void attach(Supplier<@Nullable ClusterView> view) {}
 }

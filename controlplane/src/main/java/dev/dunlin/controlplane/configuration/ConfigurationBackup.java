@@ -5,6 +5,7 @@ import static dev.dunlin.base.config.BackupItems.NOT_STORED;
 
 import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.base.config.SharedSettings;
+import dev.dunlin.base.config.StoredBusSecret;
 import dev.dunlin.base.config.StoredConfiguration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -56,6 +57,7 @@ public final class ConfigurationBackup {
                             Objects.requireNonNull(saved.entries().get(item));
                     if (!except.contains(item.name())
                             && !item.equals(VOTERS)
+                            && !item.equals(StoredBusSecret.ITEM)
                             && !saved.isDeleted(item)
                             && differs(item, entry, now)) {
                         String kept = whyKept(item, entry, now, reserved);

@@ -43,6 +43,7 @@ public record Finding(Check check, Severity severity, String object, Advice seen
         NODE_UNREACHABLE,
         NODE_FAILED,
         BUS_LINK_REFUSED,
+        NO_BUS_SECRET,
         REPLICA_LINK_DOWN,
         REPLICA_NOT_A_MEMBER,
         SHARD_WITHOUT_REPLICA,

@@ -86,6 +86,7 @@ public final class HealthChecks {
         findings.run("balance", checks::balance);
         findings.run("versions", checks::versions);
         findings.collect("bus links", () -> LinkChecks.run(snapshot));
+        findings.collect("bus secret", () -> LinkChecks.missingSecret(snapshot));
         findings.collect("syncs", () -> SyncChecks.run(snapshot));
         NodeChecks.run(snapshot, moving, findings);
         findings.collect("voters", () -> VoterChecks.run(snapshot));

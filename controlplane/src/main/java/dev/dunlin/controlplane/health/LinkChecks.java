@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
+import dev.dunlin.base.cluster.BusProtection;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
@@ -11,12 +12,13 @@ import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Reports bus links that are refused between two members that both run.
+/// Reports bus links that are refused between two members that both run, and a bus that refuses nobody.
 final class LinkChecks {
     private record Refused(ClusterNode to, LinkRefusal.Reason reason) {}
 
@@ -53,6 +55,30 @@ final class LinkChecks {
                                         + evidence.reason().text(),
                                 Remedy.NONE.noting(evidence.reason().advice()))));
         return findings;
+    }
+
+    /// A cluster with a member that cannot be given a secret is left to the checklist, because no command would help.
+    static List<Finding> missingSecret(ClusterSnapshot snapshot) {
+        List<HostPort> open =
+                snapshot.answering(node -> {
+                    Map<String, String> info = snapshot.infoOf(node);
+                    return BusProtection.hasPassword(info)
+                            && (BusProtection.NONE.isShownIn(info)
+                                    || BusProtection.LOOPBACK.isShownIn(info));
+                });
+        if (open.isEmpty()
+                || snapshot.isOfNoCluster()
+                || !snapshot.answering(node -> BusProtection.of(snapshot.infoOf(node)).isEmpty())
+                        .isEmpty()) {
+            return List.of();
+        }
+        return List.of(
+                new Finding(
+                        Check.NO_BUS_SECRET,
+                        Severity.WARN,
+                        (open.size() == 1 ? "node " : "nodes ") + ConfigurationChecks.names(open),
+                        "the cluster bus has neither a secret nor TLS, so a node without the password can join and take the slots",
+                        Remedy.ADD_BUS_SECRET));
     }
 
     /// {@return what helps a node that runs, but whose links are refused} A restart or a removal would not.

@@ -4,6 +4,7 @@ package dev.dunlin.controlplane.health;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.advice.AdvisedCommand;
 import dev.dunlin.base.advice.ShellWords;
+import dev.dunlin.base.config.StoredBusSecret;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -14,6 +15,8 @@ import java.util.stream.Stream;
 public record Remedy(List<String> arguments, Advice advice) {
     public static final Remedy NONE = new Remedy(List.of(), "");
     static final Remedy WATCH = clusterctl("status --watch");
+    public static final Remedy ADD_BUS_SECRET =
+            clusterctl("config set", StoredBusSecret.ITEM.name() + "=" + StoredBusSecret.AUTO);
 
     public Remedy {
         arguments = List.copyOf(arguments);

@@ -4,6 +4,7 @@ package dev.dunlin.controlplane.nodeclient;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.base.config.SharedSettings;
+import dev.dunlin.base.config.StoredBusSecret;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import java.util.EnumSet;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Reads and writes a node's settings, users and function libraries.
 ///
@@ -46,7 +48,12 @@ public record ConfigurationCommands(NodeClient client) {
         client.ask(node, "CONFIG", "GET", "*")
                 .fields()
                 .forEach((name, value) ->
-                        settings.put(name, SharedSettings.isStorable(name) ? value.string() : ""));
+                        settings.put(
+                                name,
+                                SharedSettings.isStorable(name)
+                                                || name.equals(StoredBusSecret.ITEM.name())
+                                        ? value.string()
+                                        : ""));
         return settings;
     }
 
@@ -186,5 +193,24 @@ public record ConfigurationCommands(NodeClient client) {
     /// Stores and applies a version in place of any other.
     public void overwrite(HostPort node, StoredConfiguration next) throws NodeException {
         Reply _ = client.ask(node, "STOREDCONFIG", "APPLY", next.text(), "FORCE");
+    }
+
+    /// {@return the bus secrets that the node uses; empty unless they are from this file}
+    public List<String> busSecrets(HostPort node, String file) throws NodeException {
+        return client.ask(node, "STOREDCONFIG", "GETSECRET", file).list().stream()
+                .map(Reply::string)
+                .toList();
+    }
+
+    /// Writes the file, which has no effect until the stored configuration names it.
+    public void setBusSecrets(HostPort node, String file, List<String> secrets)
+            throws NodeException {
+        Reply _ =
+                client.ask(
+                        node,
+                        Stream.concat(
+                                        Stream.of("STOREDCONFIG", "SETSECRET", file),
+                                        secrets.stream())
+                                .toArray(String[]::new));
     }
 }

@@ -148,14 +148,7 @@ final class AccessItems {
                 check.withSettings().stream()
                         .filter(node -> node.has("cluster-bus-secret-file", ""))
                         .toList();
-        Remedy remedy =
-                check.orInChart(
-                        Remedy.clusterctl("call CONFIG SET cluster-bus-secret-file FILE")
-                                .noting(
-                                        "FILE has the same output of openssl rand -hex 32 on all machines;"
-                                                + " add the directive to each redis.conf too"),
-                        "auth.enabled=true",
-                        RESTART_ALL);
+        Remedy remedy = check.orInChart(Remedy.ADD_BUS_SECRET, "auth.enabled=true", RESTART_ALL);
         check.failIf(
                 members,
                 node -> !node.has("tls-cluster", "yes"),

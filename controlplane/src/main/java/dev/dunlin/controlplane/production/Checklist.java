@@ -38,7 +38,11 @@ public final class Checklist {
                             "tls",
                             "clients, replication and the cluster bus use only TLS",
                             AccessItems::tls),
-                    row("bus", "only nodes can join the cluster bus", AccessItems::bus),
+                    row(
+                            "bus",
+                            "only nodes can join the cluster bus",
+                            AccessItems::bus,
+                            Check.NO_BUS_SECRET),
                     row(
                             "certificates",
                             "each certificate fits its uses, and is valid for "

@@ -15,6 +15,7 @@ import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.ConfigurationCommands;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.planner.PlacementPlanner;
@@ -25,6 +26,7 @@ import dev.dunlin.controlplane.workflow.journal.Workflow;
 import dev.dunlin.controlplane.workflow.known.KnownNodes;
 import dev.dunlin.controlplane.workflow.plan.AcceptLoss;
 import dev.dunlin.controlplane.workflow.plan.AddNode;
+import dev.dunlin.controlplane.workflow.plan.BusSecretPlans;
 import dev.dunlin.controlplane.workflow.plan.ConfigurationPlans;
 import dev.dunlin.controlplane.workflow.plan.CreateCluster;
 import dev.dunlin.controlplane.workflow.plan.Failover;
@@ -134,6 +136,7 @@ public final class Changes {
         requireNoFailedCreation(nodes);
         Plan plan =
                 voterSetting().atCreation(CreateCluster.plan(nodes, replicas, durability), nodes);
+        BusSecretPlans.requireRights(new ConfigurationCommands(client), plan);
         if (plan.shards().size() == 1 && plan.stepsOf(Step.StoreConfiguration.class).isEmpty()) {
             OneShardPlans.requireVoters(client, nodes, acceptNoFailover);
         }
@@ -262,6 +265,9 @@ public final class Changes {
                         .map(attach -> attach.replica().id())
                         .collect(Collectors.toSet());
         StoredConfiguration stored = new ConfigurationChanges(this).newest(snapshot);
+        for (NodeProbe node : joining) {
+            BusSecretPlans.requireCanJoin(stored, node.address(), node.info());
+        }
         for (NodeProbe node : copies ? joining.reversed() : List.<NodeProbe>of()) {
             // A replica gets the libraries with the data.
             plan =

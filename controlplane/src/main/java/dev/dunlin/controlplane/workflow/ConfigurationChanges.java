@@ -10,6 +10,7 @@ import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.NodeMemory;
 import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.base.config.SharedSettings;
+import dev.dunlin.base.config.StoredBusSecret;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.controlplane.configuration.ChangeWarnings;
 import dev.dunlin.controlplane.configuration.ClusterConfiguration;
@@ -170,7 +171,18 @@ public final class ConfigurationChanges {
 
     public Plan setSettings(Map<String, String> values) throws Refused {
         Map<ConfigItem, String> items = settings(values);
-        return plan(now -> now.stored().next(items, List.of()));
+        ClusterSnapshot snapshot = snapshotToChange();
+        String secretFile =
+                StoredBusSecret.fileName(snapshot.topology().nodes().stream().map(ClusterNode::id));
+        return plan(
+                snapshot,
+                now -> {
+                    // A cluster keeps the secret that it has, so the command can be repeated.
+                    items.replace(
+                            StoredBusSecret.ITEM,
+                            StoredBusSecret.fileIn(now.stored()).orElse(secretFile));
+                    return now.stored().next(items, List.of());
+                });
     }
 
     private static Map<ConfigItem, String> settings(Map<String, String> values) throws Refused {
@@ -180,7 +192,17 @@ public final class ConfigurationChanges {
                         new ConfigItem(ConfigItem.Kind.SETTING, name.toLowerCase(Locale.ROOT)),
                         value));
         for (ConfigItem item : items.keySet()) {
-            if (!SharedSettings.isStorable(item.name())) {
+            if (item.equals(StoredBusSecret.ITEM)) {
+                if (!StoredBusSecret.AUTO.equals(items.get(item))) {
+                    throw new Refused(
+                            Refused.Code.INVALID,
+                            "a file with a bus secret of your own belongs into each node's redis.conf",
+                            Advice.of(
+                                    clusterctl(
+                                            "config set", item.name() + "=" + StoredBusSecret.AUTO),
+                                    " (to have a secret made)"));
+                }
+            } else if (!SharedSettings.isStorable(item.name())) {
                 throw new Refused(
                         Refused.Code.INVALID,
                         "the "

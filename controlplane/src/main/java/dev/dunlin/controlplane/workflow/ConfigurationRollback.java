@@ -5,6 +5,7 @@ import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.config.StoredBusSecret;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.controlplane.workflow.journal.ConfigurationFiles;
 import dev.dunlin.controlplane.workflow.plan.Refused;
@@ -129,6 +130,8 @@ final class ConfigurationRollback {
         var items = new TreeSet<>(present.entries().keySet());
         items.addAll(earlier.entries().keySet());
         items.addAll(unstored.keySet());
+        // No rollback opens the cluster bus as a side effect.
+        items.remove(StoredBusSecret.ITEM);
         items.removeIf(item ->
                 !kinds.contains(item.kind()) || item.equals(StoredConfiguration.NO_REPLICAS));
         for (ConfigItem item : items) {

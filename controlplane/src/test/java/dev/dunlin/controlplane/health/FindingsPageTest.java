@@ -102,7 +102,7 @@ class FindingsPageTest {
                     "Move those clients to the TLS port, set the plain port to 0, and restart one node at a time."),
             new ChecklistRow("BUS_OPEN", "bus", "WARN",
                     "Passwords do not protect the cluster bus, so a program that reaches its port can join the cluster and read all data.",
-                    "Give all nodes the same [`cluster-bus-secret-file`](../operate/tls.md#a-secret-for-the-cluster-bus), which needs no restart. In the chart, set `auth.enabled=true`, which does."),
+                    "Add a [bus secret](../operate/tls.md#a-secret-for-the-cluster-bus) with `clusterctl config set cluster-bus-secret-file=auto`, which needs no restart. In the chart, set `auth.enabled=true`, which does."),
             new ChecklistRow("BUS_OPEN_TO_CLIENTS", "bus", "WARN",
                     "Only TLS protects the bus, and the certificate of any client is accepted there too.",
                     "Add a bus secret, as for `BUS_OPEN`."),
@@ -250,6 +250,9 @@ class FindingsPageTest {
             case BUS_LINK_REFUSED -> row("ERROR",
                     "Two nodes run, but a secret or a certificate keeps them from connecting.",
                     "See [When bus links are refused](../operate/tls.md#when-bus-links-are-refused).");
+            case NO_BUS_SECRET -> row("WARN",
+                    "The cluster has a password, but a node without it can join the cluster bus.",
+                    "Run `clusterctl config set cluster-bus-secret-file=auto`, which [adds a secret](../operate/tls.md#a-secret-for-the-cluster-bus) without downtime.");
             case REPLICA_LINK_DOWN -> row("WARN",
                     "A replica is not connected to its primary.",
                     "It reconnects by itself. If its login is refused, correct `masteruser` and `masterauth`.");

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.acl;
 
+import dev.dunlin.base.cluster.BusProtection;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.observe.InfoText;
@@ -14,6 +15,7 @@ public final class LoginInfo {
 
     public static void write(InfoText text, Users users, Settings settings) {
         text.field("login_required", users.requiresAuthentication())
+                .field(BusProtection.PASSWORD_FIELD, users.hasPassword())
                 .field("masterauth_set", !settings.get(Directives.MASTER_AUTH).isEmpty())
                 .field("masterauth_accepted", acceptsMasterauth(users, settings));
     }

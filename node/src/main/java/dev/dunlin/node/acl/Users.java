@@ -55,6 +55,14 @@ public final class Users {
         return defaultUser.rights().needsPassword() || !defaultUser.rights().isEnabled();
     }
 
+    /// {@return whether any client must log in to get its rights}
+    public boolean hasPassword() {
+        return requiresAuthentication()
+                || byName.values().stream()
+                        .anyMatch(
+                                user -> user.rights().isEnabled() && user.rights().needsPassword());
+    }
+
     public @Nullable User find(String name) {
         return byName.get(name);
     }

@@ -4,6 +4,7 @@ package dev.dunlin.node.config;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.base.config.StoredBusSecret;
 import dev.dunlin.formats.codec.ConfigWords;
 import dev.dunlin.node.config.SettingType.FileLine;
 import java.io.IOException;
@@ -106,6 +107,11 @@ public final class ConfigRewrite {
             // The password stays in its own file.
             return;
         }
+        if (setting.equals(NetworkDirectives.CLUSTER_BUS_SECRET_FILE)
+                && StoredBusSecret.isFileName(settings.text(setting))) {
+            // A new node that starts from a copy of this file does not have the secret yet.
+            return;
+        }
         rewritten.add(setting.name());
         T value = settings.get(setting);
         if (setting.equals(Directives.DIR)) {
@@ -114,8 +120,12 @@ public final class ConfigRewrite {
             put(setting.name(), "dir " + ConfigWords.quote(directory), true);
             return;
         }
+        // Without its line, this directive does not mean the same as with its default value.
+        boolean needed =
+                setting.equals(NetworkDirectives.CLUSTER_BUS_PROTECTED_MODE)
+                        && settings.isExplicit(setting);
         for (FileLine line : setting.type().lines(setting.name(), value, setting.defaultValue())) {
-            put(setting.name(), bytes(line.text()), line.forced());
+            put(setting.name(), bytes(line.text()), line.forced() || needed);
         }
     }
 

@@ -39,7 +39,7 @@ public final class NetworkDirectives {
             "file with secrets, one on each line; another node must know one of them to use the cluster bus");
     public static final Setting<Boolean> CLUSTER_BUS_PROTECTED_MODE = SOCKETS.mutable(
             "cluster-bus-port-protected-mode", yesNo(), false,
-            "whether a node of a cluster needs `tls-cluster` or a `cluster-bus-secret-file` to start");
+            "whether a node of a cluster needs `tls-cluster` or a `cluster-bus-secret-file` to start. Unless it is set, a node with a password and neither of them [joins only loopback peers](../operate/tls.md#without-a-secret)");
 
     private static final Topic FURTHER_PORTS = new Topic("Further ports of a cluster node");
 

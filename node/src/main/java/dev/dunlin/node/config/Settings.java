@@ -29,6 +29,7 @@ public final class Settings {
 
     private final Map<Setting<?>, Object> values = new HashMap<>();
     private final Set<Setting<?>> inFile = new HashSet<>();
+    private final Set<Setting<?>> changed = new HashSet<>();
     private final Map<Setting<?>, List<Runnable>> hooks = new HashMap<>();
     private final List<List<String>> users = new ArrayList<>();
     private final List<Renaming> renamings = new ArrayList<>();
@@ -62,6 +63,7 @@ public final class Settings {
         var copy = new Settings();
         copy.values.putAll(values);
         copy.inFile.addAll(inFile);
+        copy.changed.addAll(changed);
         copy.users.addAll(users);
         copy.renamings.addAll(renamings);
         copy.ignored.putAll(ignored);
@@ -94,6 +96,11 @@ public final class Settings {
     /// {@return whether the configuration file or the command line names this directive}
     public boolean isGiven(Setting<?> setting) {
         return inFile.contains(setting);
+    }
+
+    /// {@return whether this directive [is given][#isGiven], or was changed while the node runs}
+    public boolean isExplicit(Setting<?> setting) {
+        return isGiven(setting) || changed.contains(setting);
     }
 
     /// {@return how many nodes share the memory of this process (`--nodes`)}
@@ -288,6 +295,7 @@ public final class Settings {
                 }
             }
         }
+        changed.addAll(before.keySet());
     }
 
     /// A hook may refuse the old values too, if they name a file that has since become invalid. It

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.network;
 
-import dev.dunlin.clusterbus.transport.LinkGuard;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.Addresses;
@@ -36,19 +35,21 @@ public final class Network {
     private volatile @Nullable InetAddress source;
 
     /// @param needsNoPassword whether the user `default` needs no password
+    /// @param hasPassword whether any user needs one
     /// @throws IOException when certificates, secrets or the source address cannot be used
     public Network(
             NodeLoop loop,
             Transport transport,
             Settings settings,
             BooleanSupplier needsNoPassword,
+            BooleanSupplier hasPassword,
             Executor background)
             throws IOException {
         this.transport = transport;
         this.settings = settings;
         this.needsNoPassword = needsNoPassword;
         this.tls = new NodeTls(loop, settings, background);
-        this.bus = new BusGuard(loop, settings, tls, background);
+        this.bus = new BusGuard(loop, settings, tls, hasPassword, background);
         bus.tick(isProtected());
         source = sourceOf(settings);
         settings.onChange(this::changeSource, NetworkDirectives.BIND_SOURCE_ADDR);
@@ -144,7 +145,7 @@ public final class Network {
     }
 
     /// {@return what protects the links of the cluster bus; any thread}
-    public LinkGuard busGuard() {
+    public BusGuard busGuard() {
         return bus;
     }
 

@@ -237,7 +237,14 @@ final class NodeParts {
         clients.onHandshakeFailed(context.audit()::handshakeFailed);
         new SecretFiles(loop, settings, background).start(context.access().sources());
         storedConfiguration.start(context.access().sources());
-        network = new Network(loop, transport, settings, this::isUnprotected, background);
+        network =
+                new Network(
+                        loop,
+                        transport,
+                        settings,
+                        this::isUnprotected,
+                        context.access().users()::hasPassword,
+                        background);
         restartProbe =
                 new RestartProbe(
                         loop,

@@ -85,6 +85,9 @@ class CompatibilityTest {
                             "client|durability",
                             "only in Dunlin; see [lossless mode](../applications/lossless.md)"),
                     Map.entry(
+                            "cluster|allow-remote",
+                            "only in Dunlin; see [a bus without a secret](../operate/tls.md#without-a-secret)"),
+                    Map.entry(
                             "cluster|durability",
                             "only in Dunlin; see [lossless mode](../applications/lossless.md)"),
                     Map.entry(

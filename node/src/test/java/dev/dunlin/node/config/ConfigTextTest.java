@@ -78,4 +78,19 @@ class ConfigTextTest {
         assertThat(load(file).get(Directives.PORT)).isEqualTo(7001);
         assertThat(left).doesNotExist();
     }
+
+    @Test
+    void givenAnOpenedBusAndAStoredSecret_whenRewritten_thenOnlyTheOperatorsChoiceIsInTheFile()
+            throws Exception {
+        Path file = Files.writeString(dir.resolve("redis.conf"), "port 7001\n");
+        Settings settings = load(file);
+        settings.set(NetworkDirectives.CLUSTER_BUS_SECRET_FILE, "bus-0123456789ab.secret");
+        ConfigRewrite.write(file, settings, List.of());
+        assertThat(Files.readString(file)).doesNotContain("cluster-bus");
+
+        Setting<Boolean> mode = NetworkDirectives.CLUSTER_BUS_PROTECTED_MODE;
+        settings.change(List.of(new Settings.Change(mode, mode.name(), "no")));
+        ConfigRewrite.write(file, settings, List.of());
+        assertThat(Files.readString(file)).contains("cluster-bus-port-protected-mode no");
+    }
 }

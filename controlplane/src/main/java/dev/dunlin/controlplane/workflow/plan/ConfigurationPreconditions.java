@@ -62,6 +62,7 @@ public record ConfigurationPreconditions(
                             clusterctl("call --primaries --stdin FUNCTION LOAD REPLACE"),
                             " <FILE (for a large library)"));
         }
+        BusSecretPlans.requireAllCanTake(snapshot, before, next);
         var failures = new TreeMap<HostPort, NodeException>();
         Map<HostPort, Map<ConfigItem, String>> previews = previews(next, failures);
         for (NodeException failure : failures.values()) {

@@ -88,7 +88,7 @@ public final class CreateCluster {
         if (!replicas.isEmpty()) {
             steps.add(new Step.AwaitReplicas(replicas));
         }
-        return plan(steps, nodes, placement.shards(), warnings);
+        return BusSecretPlans.atCreation(plan(steps, nodes, placement.shards(), warnings), nodes);
     }
 
     /// Plans what is left to do for these lossless shards, which have no slots yet. Each of `nodes` is a member or blank.

@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.workflow.plan;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.dunlin.base.cluster.HostPort;
@@ -82,7 +83,19 @@ public sealed interface Step {
     }
 
     /// Introduces nodes to the cluster of `peer`, and waits until all nodes know each other.
-    record JoinNodes(List<Member> nodes, Member peer) implements Step {
+    ///
+    /// @param busSecretFile for a new cluster, the file of the bus secret that all get first, or empty if it is to have no stored one;
+    ///     null if the cluster exists
+    record JoinNodes(
+            List<Member> nodes,
+            Member peer,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String busSecretFile)
+            implements Step {
+        /// For a cluster that exists.
+        public JoinNodes(List<Member> nodes, Member peer) {
+            this(nodes, peer, null);
+        }
+
         /// Copies the list.
         public JoinNodes {
             nodes = List.copyOf(nodes);
@@ -91,7 +104,13 @@ public sealed interface Step {
         @Override
         public String text() {
             var names = nodes.stream().map(Member::name).toList();
-            return "introduce " + String.join(", ", names) + " to " + peer.name();
+            return "introduce "
+                    + String.join(", ", names)
+                    + " to "
+                    + peer.name()
+                    + (busSecretFile == null || busSecretFile.isEmpty()
+                            ? ""
+                            : ", with a new bus secret");
         }
     }
 

@@ -8,6 +8,7 @@ import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.config.StoredBusSecret;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.controlplane.configuration.ConfigurationCopy;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
@@ -28,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -100,6 +102,7 @@ final class ConfigurationSteps {
     static void giveStored(StepContext context, Step.JoinNodes step)
             throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
         var commands = new ConfigurationCommands(context.client());
+        var secrets = new BusSecretSteps(context);
         context.await(
                 "give the stored configuration to the new nodes",
                 () -> {
@@ -108,14 +111,21 @@ final class ConfigurationSteps {
                             Info.configurationVersion(context.client().info(peer)) > 0
                                     ? commands.stored(peer)
                                     : StoredConfiguration.EMPTY;
+                    if (step.busSecretFile() != null) {
+                        stored = secrets.begin(step.peer(), stored, step.busSecretFile());
+                    }
+                    Optional<String> secretFile = StoredBusSecret.fileIn(stored);
                     for (Step.Member node : step.nodes()) {
                         long own = Info.configurationVersion(context.client().info(node.address()));
                         // A node may still have the configuration of a cluster that it has left.
-                        if (own >= 0
-                                && own + stored.version() > 0
+                        if ((secretFile.isPresent() || (own >= 0 && own + stored.version() > 0))
                                 && context.client().clusterNodes(node.address()).size() == 1) {
                             ClusterNode _ = StepRunner.self(context, node);
-                            commands.overwrite(node.address(), stored);
+                            if (secretFile.isPresent()) {
+                                secrets.passOn(peer, node.address(), stored, secretFile.get());
+                            } else {
+                                commands.overwrite(node.address(), stored);
+                            }
                         }
                     }
                     return null;
@@ -180,7 +190,21 @@ final class ConfigurationSteps {
             StoredConfiguration next)
             throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
         StoredConfiguration reverted = next.revertedTo(before);
-        context.await(step.text(), () -> obstacle(preconditions(context), before, next));
+        Optional<String> secretFile =
+                StoredBusSecret.fileIn(next)
+                        .filter(_ -> next.changedSince(before).contains(StoredBusSecret.ITEM));
+        context.await(
+                step.text(),
+                () -> {
+                    String obstacle = obstacle(preconditions(context), before, next);
+                    if (obstacle == null && secretFile.isPresent()) {
+                        new BusSecretSteps(context)
+                                .share(
+                                        secretFile.get(),
+                                        StoredBusSecret.fileIn(before).equals(secretFile));
+                    }
+                    return obstacle;
+                });
         var commands = new ConfigurationCommands(context.client());
         // One node with a full disk must not give a deleted user back to the others. It fetches
         // the version, and applies it without storing it.

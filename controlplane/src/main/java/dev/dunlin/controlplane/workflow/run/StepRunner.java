@@ -126,7 +126,7 @@ final class StepRunner {
                 () -> {
                     String missing = null;
                     for (Step.Member node : step.nodes()) {
-                        if (!introduced(context, step.peer(), node, askedNs)) {
+                        if (!introduced(context, step, node, askedNs)) {
                             missing = node.address() + " is being introduced";
                             if (context.pacer().nowNs() - startNs >= REFUSED_NS) {
                                 missing += refusedLinks(context, node);
@@ -169,13 +169,17 @@ final class StepRunner {
                 : closed;
     }
 
-    /// {@return whether `node` and `peer` know each other; introduces them when not}
+    /// {@return whether `node` and the step's peer know each other; introduces them when not}
     ///
     /// One introduction may not be enough: a peer that has just accepted the node forgets it again
     /// if other nodes, which were told to forget it a moment ago, pass that on.
     private static boolean introduced(
-            StepContext context, Step.Member peer, Step.Member node, Map<Step.Member, Long> askedNs)
+            StepContext context,
+            Step.JoinNodes step,
+            Step.Member node,
+            Map<Step.Member, Long> askedNs)
             throws NodeException, Failure.StepFailed {
+        Step.Member peer = step.peer();
         if (knows(context, node, peer) && knows(context, peer, node)) {
             return true;
         }
@@ -183,6 +187,9 @@ final class StepRunner {
         Long asked = askedNs.get(node);
         if (asked == null || nowNs - asked >= REPEAT_NS) {
             self(context, node);
+            if (step.busSecretFile() == null) {
+                new BusSecretSteps(context).allowRemote(peer, node);
+            }
             context.client().meet(node.address(), peer.address(), peer.busPort());
             askedNs.put(node, nowNs);
         }

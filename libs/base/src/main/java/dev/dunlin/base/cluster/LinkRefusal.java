@@ -33,7 +33,7 @@ public record LinkRefusal(HostPort peer, Reason reason, long count, long ageMs) 
                 "give all nodes the same cluster-bus-secret-file; they read it every second"),
         CLOSED(
                 "the peer closes the link without an answer",
-                "compare cluster-bus-secret-file, tls-cluster, the certificates and protected-mode of the nodes");
+                "compare cluster-bus-secret-file, tls-cluster, the certificates, protected-mode and cluster-bus-port-protected-mode of the nodes");
 
         private final String text;
         private final String advice;

@@ -34,7 +34,9 @@ public final class BackupItems {
         items.remove(DEFAULT_USER);
         items.removeIf(item ->
                 item.kind() == ConfigItem.Kind.SETTING && !SharedSettings.isPortable(item.name()));
-        var entries = new TreeMap<>(stored.entries());
+        // The bus secret belongs to the nodes, and another cluster lacks its file.
+        StoredConfiguration portable = stored.without(List.of(StoredBusSecret.ITEM));
+        var entries = new TreeMap<>(portable.entries());
         var differing = new ArrayList<ConfigItem>();
         for (ConfigItem item : items) {
             String value = primaries.getFirst().get(item);
@@ -57,7 +59,7 @@ public final class BackupItems {
             warnings.accept(
                     "the backup lacks the settings and users that are not stored: "
                             + e.getMessage());
-            return stored;
+            return portable;
         }
     }
 }

@@ -70,6 +70,7 @@ public final class ClusterCommands {
     private static List<Command> subcommands() { return List.of(
         sub("addslots",              -3, ClusterCommands::addSlots,            NO_ASYNC_LOADING, ADMIN, STALE),
         sub("addslotsrange",         -4, ClusterCommands::addSlotsRange,       NO_ASYNC_LOADING, ADMIN, STALE),
+        sub("allow-remote",           2, ClusterCommands::allowRemote,         NO_ASYNC_LOADING, ADMIN, STALE, Flag.NOSCRIPT),
         sub("bumpepoch",              2, ClusterCommands::bumpEpoch,           NO_ASYNC_LOADING, ADMIN, STALE),
         sub("cancelslotmigrations",   2, SlotMigrationCommands::cancelSlotMigrations, NO_ASYNC_LOADING, ADMIN, STALE)
                 .reaching(Reach.ALL_DATABASES),
@@ -357,7 +358,18 @@ public final class ClusterCommands {
             throw new CommandException(
                     RespError.of("ERR Invalid node address specified: " + ip + ":" + args.text(3)));
         }
+        member(ctx);
+        String refusal = ctx.services().network().busGuard().refusalToMeet(ip);
+        if (refusal != null) {
+            throw new CommandException(RespError.of("ERR " + refusal));
+        }
         execute(ctx, new ClusterCommand.Meet(ip, (int) port, (int) busPort), reply);
+    }
+
+    private static void allowRemote(CommandContext ctx, Args args, ReplyWriter reply) {
+        member(ctx);
+        ctx.services().network().busGuard().allowRemote();
+        reply.ok();
     }
 
     private static void myId(CommandContext ctx, Args args, ReplyWriter reply) {

@@ -12,6 +12,8 @@ final class ClusterHelp {
                     "    Assign slots to current node.",
                     "ADDSLOTSRANGE <start slot> <end slot> [<start slot> <end slot> ...]",
                     "    Assign slots which are between <start-slot> and <end-slot> to current node.",
+                    "ALLOW-REMOTE",
+                    "    Accept peers on any address for 30 seconds, to join a cluster without a bus secret. For clusterctl add-node.",
                     "BUMPEPOCH",
                     "    Advance the cluster config epoch.",
                     "COUNT-FAILURE-REPORTS <node-id>",

@@ -15,7 +15,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.base.cluster.ProbeResult;
 import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.config.StoredBusSecret;
 import dev.dunlin.base.config.StoredConfiguration;
+import dev.dunlin.clusterbus.transport.BusSecrets;
+import dev.dunlin.node.acl.User;
+import dev.dunlin.node.acl.Users;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
@@ -30,9 +34,12 @@ import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.stored.ConfigurationRefused;
 import dev.dunlin.node.stored.ConfigurationStore;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /// STOREDCONFIG, with which a control plane reads and replaces the node's copy of the stored configuration (ADR 38).
 ///
@@ -42,6 +49,9 @@ import java.util.TreeMap;
 public final class StoredConfigCommands {
     /// A text is parsed, compared with the stored one, and written again.
     private static final int TEXT_COPIES = 16;
+
+    private static final int SECRET_BYTES_MAX = 512;
+    private static final Pattern SECRET = Pattern.compile("[!-~]{1," + SECRET_BYTES_MAX + "}");
 
     private StoredConfigCommands() {}
 
@@ -57,6 +67,9 @@ public final class StoredConfigCommands {
         command("storedconfig|check",  -3,    guarded(StoredConfigCommands::check), "",       ADMIN, NOSCRIPT, NO_MULTI, STALE, SKIP_AUDIT)
                 .hiding(Secrets.from(2)).runningScripts(),
         command("storedconfig|get",     2,    StoredConfigCommands::get,            "",       ADMIN, NOSCRIPT, LOADING, STALE, SKIP_AUDIT),
+        command("storedconfig|getsecret", 3,  StoredConfigCommands::getSecret,      "",       ADMIN, NOSCRIPT, NO_MULTI, LOADING, STALE),
+        command("storedconfig|setsecret", -4, StoredConfigCommands::setSecret,      "",       ADMIN, NOSCRIPT, NO_MULTI, LOADING, STALE)
+                .hiding(Secrets.from(2)),
         command("storedconfig|probe",   2,    StoredConfigCommands::probe,          "",       ADMIN, NOSCRIPT, NO_MULTI, STALE, SKIP_AUDIT),
                 command("storedconfig|help",    2,    StoredConfigCommands::help,           "",       LOADING, STALE))));
     }
@@ -69,6 +82,52 @@ public final class StoredConfigCommands {
 
     private static void get(CommandContext ctx, Args args, ReplyWriter reply) {
         reply.bulk(store(ctx).current().text().getBytes(ISO_8859_1));
+    }
+
+    /// The secret opens as much as the password does, so it is shown only to those who may read that.
+    private static void getSecret(CommandContext ctx, Args args, ReplyWriter reply) {
+        String fileName = secretFileName(ctx, args);
+        Users users = ctx.access().users();
+        User caller = users.find(ctx.client().user());
+        if (caller == null || !users.mayRun(caller, "config|get")) {
+            throw new CommandException(
+                    RespError.of(
+                            "NOPERM the bus secret is shown only to users who may run CONFIG GET"));
+        }
+        BusSecrets secrets = ctx.services().network().busGuard().storedSecrets(fileName);
+        List<String> all = secrets == null ? List.of() : secrets.all();
+        reply.array(all.size());
+        all.forEach(secret -> reply.bulk(secret.getBytes(UTF_8)));
+    }
+
+    private static void setSecret(CommandContext ctx, Args args, ReplyWriter reply) {
+        String fileName = secretFileName(ctx, args);
+        CommandException.check(args.count() <= 3 + BusSecrets.COUNT_MAX, RespError.SYNTAX);
+        List<String> lines =
+                IntStream.range(3, args.count())
+                        .mapToObj(i -> args.bytesAsText(i, SECRET_BYTES_MAX + 1))
+                        .toList();
+        if (!lines.stream().allMatch(SECRET.asMatchPredicate())) {
+            throw refusal(
+                    "a secret has up to "
+                            + SECRET_BYTES_MAX
+                            + " printable ASCII characters, without spaces");
+        }
+        try {
+            ctx.services().network().busGuard().store(fileName, BusSecrets.parse(lines, fileName));
+        } catch (IOException e) {
+            throw refusal("cannot store the bus secret: " + e.getMessage());
+        }
+        reply.ok();
+    }
+
+    private static String secretFileName(CommandContext ctx, Args args) {
+        CommandException.check(ctx.services().clusterEnabled(), RespError.CLUSTER_DISABLED);
+        String name = args.text(2);
+        if (!StoredBusSecret.isFileName(name)) {
+            throw refusal("not the name of a stored bus secret");
+        }
+        return name;
     }
 
     private static void probe(CommandContext ctx, Args args, ReplyWriter unused) {
@@ -188,6 +247,10 @@ public final class StoredConfigCommands {
                         "    Check that this node can use a new version. With VALUES, return the settings and users that it would have.",
                         "APPLY <text> [FORCE]",
                         "    Apply and store a new version. With FORCE, its number need not be higher.",
+                        "GETSECRET <file>",
+                        "    Return the bus secrets in use, if they are from this file of the stored configuration.",
+                        "SETSECRET <file> <secret> [<secret> ...]",
+                        "    Write that file. The node uses it once the stored configuration names it.",
                         "PROBE",
                         "    Read the files as a restart would, and try new connections to other nodes with them. Nothing is changed."));
     }

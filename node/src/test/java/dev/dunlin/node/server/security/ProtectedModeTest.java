@@ -110,12 +110,27 @@ class ProtectedModeTest {
 
             cli(nodes, "ACL", "SETUSER", "default", ">sesame");
             assertThat(cli(nodes, "-h", OUTSIDE, "PING")).startsWith("NOAUTH");
+            List<String> login = List.of("-a", "sesame", "--no-auth-warning");
+            assertThat(cli(nodes, login, "CLUSTER", "MEET", OUTSIDE, 6380))
+                    .contains("only loopback peers", "cluster-bus-port-protected-mode no");
             cli(nodes, "-p", 6380, "CONFIG", "SET", "protected-mode", "no");
-            assertThat(cli(nodes, "-h", OUTSIDE, "-p", 6380, "CLUSTER", "MEET", OUTSIDE, 6379))
-                    .isEqualTo("OK");
+            assertThat(cli(nodes, "-p", 6380, "CLUSTER", "MEET", OUTSIDE, 6379)).isEqualTo("OK");
+            assertThat(cli(nodes, login, "INFO", "cluster")).contains("bus_protection:loopback");
+            cli(nodes, login, "CONFIG", "SET", "cluster-bus-port-protected-mode", "no");
             Await.until(
                     "they have met",
+                    () -> {
+                        cli(nodes, "-h", OUTSIDE, "-p", 6380, "CLUSTER", "MEET", OUTSIDE, 6379);
+                        return cli(nodes, login, "CLUSTER", "NODES").contains("@16380 master");
+                    });
+
+            // A member keeps its peers when it gets a password.
+            Await.until(
+                    "both know it",
                     () -> cli(nodes, "-p", 6380, "CLUSTER", "NODES").contains("@16379 master"));
+            cli(nodes, "-p", 6380, "CONFIG", "SET", "requirepass", "sesame");
+            assertThat(cli(nodes, "-p", 6380, login, "INFO", "cluster"))
+                    .contains("bus_protection:none", "password_set:1");
         } finally {
             nodes.destroyForcibly().waitFor();
         }

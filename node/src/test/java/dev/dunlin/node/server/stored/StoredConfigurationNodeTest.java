@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.config.StoredBusSecret;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
@@ -253,5 +254,49 @@ class StoredConfigurationNodeTest {
 
         assertThatThrownBy(() -> start("a"))
                 .hasMessageContainingAll("nodes.conf.stored", "its end is missing", "config sync");
+    }
+
+    @Test
+    void
+            givenAStoredBusSecret_whenTheNodeRestarts_thenItUsesItAndShowsItOnlyToThoseWhoMayReadThePassword()
+                    throws Exception {
+        String file = "bus-0123456789ab.secret";
+        String secret = "planted-secret-of-the-bus";
+        Node node = start("a", "slowlog-log-slower-than", "0");
+        assertThat(ask(node, "STOREDCONFIG", "SETSECRET", "../" + file, secret)).startsWith("-ERR");
+        assertThat(ask(node, "STOREDCONFIG", "SETSECRET", file, "short")).startsWith("-ERR");
+        assertThat(ask(node, "STOREDCONFIG", "SETSECRET", file, secret)).isEqualTo("+OK");
+        assertThat(
+                        apply(
+                                node,
+                                StoredConfiguration.EMPTY.next(
+                                        Map.of(StoredBusSecret.ITEM, file), List.of())))
+                .isEqualTo("+OK");
+        for (String command :
+                List.of("SLOWLOG GET 100", "STOREDCONFIG GET", "CONFIG GET *", "INFO everything")) {
+            assertThat(ask(node, command.split(" ", -1))).doesNotContain(secret);
+        }
+        node.close();
+
+        node = start("a");
+        assertThat(info(node, "bus_protection")).isEqualTo("stored_secret");
+        assertThat(ask(node, "STOREDCONFIG", "GETSECRET", file)).contains(secret);
+        ask(node, "ACL", "SETUSER", "default", "-config|get");
+        assertThat(ask(node, "STOREDCONFIG", "GETSECRET", file)).startsWith("-NOPERM");
+    }
+
+    @Test
+    void
+            givenAStoredUserWithAPassword_whenTheBusHasNoSecret_thenItHasOnlyLoopbackPeersUntilOthersAreAllowed()
+                    throws Exception {
+        Node node = start("a", "protected-mode", "no");
+        assertThat(info(node, "bus_protection")).isEqualTo("none");
+        apply(node, FIRST);
+
+        assertThat(info(node, "bus_protection")).isEqualTo("loopback");
+        assertThat(ask(node, "CLUSTER", "MEET", "no-address", "6379"))
+                .contains("Invalid node address");
+        assertThat(ask(node, "CLUSTER", "ALLOW-REMOTE")).isEqualTo("+OK");
+        assertThat(info(node, "bus_protection")).isEqualTo("none");
     }
 }
