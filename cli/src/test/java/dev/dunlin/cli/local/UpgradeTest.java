@@ -39,6 +39,7 @@ class UpgradeTest {
     private static final String FIRST_WITH_STANDBY = "3d15536b";
     private static final String FIRST_WITH_JSON = "b7435901";
     private static final String VERSION_1_2_0 = "ceb2c157";
+    private static final String VERSION_1_3_0 = "2d21d6fd";
 
     /// Records a value in a document. The other writes have another result in 1.1.0, and must still leave all copies equal.
     private static final String JSON_WRITES =
@@ -121,7 +122,8 @@ class UpgradeTest {
                         VERSION_1_0_0,
                         FIRST_WITH_STANDBY,
                         FIRST_WITH_JSON,
-                        VERSION_1_2_0);
+                        VERSION_1_2_0,
+                        VERSION_1_3_0);
         List<Arguments> cases = new ArrayList<>();
         for (String release : System.getProperty("upgrade.from", all).split(",", -1)) {
             for (String options : List.of("--shards 3", "--durability lossless", "--shards 1")) {
@@ -162,6 +164,65 @@ class UpgradeTest {
 
             assertThat(runOld(release, cluster, node, "config", "get")).contains("100mb");
             assertThat(missing(cluster, acknowledged)).isEmpty();
+        }
+    }
+
+    /// Nodes 1 to 3 are the primaries at first, and nodes 4 to 6 after the upgrade. At the end, members of both releases use the secret.
+    @Test
+    void
+            givenAPasswordAndNoBusSecret_whenUpgradedUnderLoad_thenOnlyPlannedFailoversHappenAndNodesJoin()
+                    throws Exception {
+        Path old = Releases.build(releases, VERSION_1_3_0);
+        Path dunlin = DunlinNode.program(temp);
+        List<String> seed = List.of("--seed", RemoteNodes.address(1));
+        try (var nodes = new RemoteNodes(temp)) {
+            for (int node = 1; node <= 6; node++) {
+                nodes.start(old, node);
+            }
+            nodes.run(
+                    old.resolveSibling("clusterctl"),
+                    "create",
+                    RemoteNodes.addresses(1, 6),
+                    "--yes");
+            try (var load = new RemoteLoad(nodes, 1, temp.resolve("load.log"))) {
+                restartUnderLoad(nodes, load, dunlin, List.of(4, 5, 6), List.of(1, 2, 3));
+                for (int node = 4; node <= 6; node++) {
+                    nodes.ask(node, "CLUSTER FAILOVER");
+                    nodes.await(node, "INFO replication", "role:master");
+                    nodes.await(node, "INFO replication", "state=online");
+                }
+                restartUnderLoad(nodes, load, dunlin, List.of(1, 2, 3), List.of(4, 5, 6));
+                nodes.start(dunlin, 7);
+                nodes.clusterctl("add-node", RemoteNodes.address(7), "--replica", seed, "--yes");
+
+                assertThat(nodes.clusterctl("check", seed))
+                        .contains("NO_BUS_SECRET", "config set cluster-bus-secret-file=auto");
+                nodes.clusterctl("config", "set", "cluster-bus-secret-file=auto", seed, "--yes");
+                assertThat(nodes.clusterctl("check", seed))
+                        .doesNotContain("NO_BUS_SECRET", "CONFIGURATION_DRIFT");
+
+                restartUnderLoad(nodes, load, old, List.of(1, 2), List.of(4, 5, 6));
+                assertThat(nodes.ask(1, "CONFIG GET cluster-bus-secret-file")).endsWith(".secret");
+                load.assertNothingLost();
+            }
+        }
+    }
+
+    private static void restartUnderLoad(
+            RemoteNodes nodes,
+            RemoteLoad load,
+            Path program,
+            List<Integer> replicas,
+            List<Integer> primaries)
+            throws Exception {
+        load.awaitWrites();
+        for (int replica : replicas) {
+            nodes.restart(program, replica);
+            load.awaitWrites();
+            for (int primary : primaries) {
+                nodes.awaitHealthy(primary);
+                assertThat(nodes.ask(primary, "INFO replication")).contains("role:master");
+            }
         }
     }
 
