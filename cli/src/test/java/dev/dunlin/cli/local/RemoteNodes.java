@@ -91,16 +91,14 @@ final class RemoteNodes implements AutoCloseable {
     void start(Path program, int node, Object... options) throws IOException {
         Path directory = Files.createDirectories(directory(node));
         String directives =
-                "--port 6379 --bind %1$s --bind-source-addr %1$s --cluster-enabled yes --cluster-node-timeout 5000 --appendonly yes"
-                        + " --requirepass %2$s --masterauth %2$s";
+                """
+                --port 6379 --bind %1$s --bind-source-addr %1$s --cluster-enabled yes --cluster-node-timeout 5000 --appendonly yes \
+                --requirepass %2$s --masterauth %2$s\
+                """
+                        .formatted(host(node), PASSWORD);
         processes.put(
                 node,
-                inside(
-                                program,
-                                directives.formatted(host(node), PASSWORD).split(" ", -1),
-                                "--dir",
-                                directory,
-                                options)
+                inside(program, directives.split(" ", -1), "--dir", directory, options)
                         .redirectErrorStream(true)
                         .redirectOutput(
                                 ProcessBuilder.Redirect.appendTo(directory.resolve("log").toFile()))
