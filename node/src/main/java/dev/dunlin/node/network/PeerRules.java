@@ -2,12 +2,15 @@
 package dev.dunlin.node.network;
 
 import dev.dunlin.clusterbus.model.ClusterView;
-import io.netty.util.NetUtil;
-import java.net.InetAddress;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// Says which peers a node has that is protected by a password, but whose bus is not (ADR 120).
 final class PeerRules {
+    /// The loopback addresses, and the unspecified ones, which lead there too.
+    private static final Pattern LOCAL =
+            Pattern.compile("(?i)(::ffff:)?127(\\.\\d{1,3}){3}|0\\.0\\.0\\.0|[0:]*:0*1?");
+
     private PeerRules() {}
 
     /// {@return whether the node is a member of a cluster that needs more than loopback} It keeps its peers, wherever they move.
@@ -25,7 +28,6 @@ final class PeerRules {
     }
 
     static boolean isLocal(String ip) {
-        InetAddress address = NetUtil.createInetAddressFromIpAddressString(ip);
-        return address != null && (address.isLoopbackAddress() || address.isAnyLocalAddress());
+        return LOCAL.matcher(ip).matches();
     }
 }
