@@ -154,8 +154,13 @@ class OwnTokenTest {
     @Test
     void givenALocalClusterThatIsDown_whenAnotherServerHasItsPort_thenItGetsNoToken()
             throws Exception {
-        var secrets = new ClusterSecrets(new ClusterDirectory(temp));
-        secrets.create("planted");
+        var directory = new ClusterDirectory(temp.resolve("cluster"));
+        var secrets = new ClusterSecrets(directory);
+        try (var _ = directory.lock()) {
+            secrets.create("planted");
+        }
+        assertThat(FileModes.tooOpen(directory.path())).isEmpty();
+
         try (var other = new OneService(recording());
                 var connection = Connection.toServer(other.address(), secrets.credentials())) {
             var _ = connection.workflows().list(ListWorkflowsRequest.getDefaultInstance());

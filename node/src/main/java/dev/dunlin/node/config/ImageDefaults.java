@@ -4,10 +4,12 @@ package dev.dunlin.node.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.base.file.AtomicFile;
+import dev.dunlin.base.file.DataFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,7 +73,8 @@ public final class ImageDefaults {
     /// {@return whether the directory can be written} A container with a read-only file system still starts.
     private static boolean mark(Path marker) {
         try {
-            Files.createDirectories(marker.toAbsolutePath().getParent());
+            DataFiles.createDirectories(
+                    Objects.requireNonNull(marker.toAbsolutePath().getParent()));
             AtomicFile.replace(marker, EXPLANATION.getBytes(UTF_8));
             return true;
         } catch (IOException e) {
