@@ -6,11 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.dunlin.cli.Cli;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;
 import dev.dunlin.testkit.Words;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,6 +113,69 @@ class IdentityTest {
             assertThat(servers.clusterctl(0, "restore", place, "--with-config", "--yes"))
                     .contains("is of another cluster, " + label);
             assertThat(servers.clusterctl(0, "name")).contains("Name     test").doesNotContain(id);
+        }
+    }
+
+    private static String through(TestServers servers, int port, int status, Object... arguments) {
+        var result = servers.cli().run(Programs.words(arguments, "--seed", "127.0.0.1:" + port));
+        assertThat(result.status()).as(result.err()).isEqualTo(status);
+        return result.out() + result.err();
+    }
+
+    @Test
+    void givenThePortsForApplications_whenTheyAreSeeds_thenTheClusterIsFoundOrTheWayIsNamed()
+            throws Exception {
+        int primary = Ports.freeRun(4);
+        var ports = new ArrayList<Object>();
+        for (String kind : List.of("primary", "replica", "standalone", "sentinel")) {
+            ports.addAll(List.of("--" + kind + "-port", primary + ports.size() / 2));
+        }
+        try (TestServers shop = TestServers.ofOneShard(temp, ports.toArray());
+                TestServers other = TestServers.ofOneShard(temp);
+                var balancer = new ServiceProxy(primary, command -> command);
+                var remote = new ServiceProxy(primary, command -> command)) {
+            Path place = temp.resolve("backups");
+            String id = awaitId(shop, 0);
+            shop.run("SET key value", "ACL SETUSER ops on >secret ~* +@all");
+            Path password = Files.writeString(temp.resolve("password"), "secret");
+            String[] login = Programs.words("--user", "ops", "--password-file", password);
+
+            for (int port :
+                    List.of(primary, primary + 1, primary + 2, primary + 3, balancer.port())) {
+                assertThat(through(shop, port, 0, "name", login)).contains(id);
+            }
+            assertThat(through(shop, primary + 3, 0, "backup", place, login))
+                    .contains(id.substring(0, 8));
+            through(shop, balancer.port(), 0, "restore", place, "--flush", "--yes");
+            assertThat(shop.loads()).hasSize(1);
+
+            // As behind NAT, where the address that a node has for itself is that of another
+            // server.
+            shop.run("CONFIG SET cluster-announce-port " + other.port(0));
+            Await.until(
+                    "it is announced",
+                    () -> shop.run("CLUSTER NODES").contains(":" + other.port(0) + "@"));
+            Path second = temp.resolve("second");
+            assertThat(through(shop, remote.port(), 0, "backup", second, "--keep", 1))
+                    .contains(id.substring(0, 8))
+                    .doesNotContain("warning");
+            assertThat(shop.run("INFO cluster")).contains(second.toString());
+            for (Object[] refused :
+                    List.of(
+                            new Object[] {"restore", place, "--flush", "--yes"},
+                            new Object[] {"archive", temp.resolve("archive")},
+                            new Object[] {"set-aside", "list"})) {
+                assertThat(through(shop, remote.port(), 4, refused))
+                        .contains("cannot be reached at " + other.address(), "client ports");
+            }
+            assertThat(through(shop, remote.port(), 1, "status"))
+                    .contains("cannot be reached at " + other.address())
+                    .doesNotContain("start the nodes");
+            assertThat(shop.run("GET key")).isEqualTo("value");
+            shop.run("DEL key");
+            through(shop, remote.port(), 0, "restore", second, "--only-missing");
+            assertThat(shop.run("GET key")).isEqualTo("value");
+            assertThat(other.run("DBSIZE")).isEqualTo("0");
         }
     }
 

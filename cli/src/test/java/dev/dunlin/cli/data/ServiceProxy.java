@@ -112,6 +112,10 @@ final class ServiceProxy implements Closeable {
         port = otherPort;
     }
 
+    int port() {
+        return listener.getLocalPort();
+    }
+
     String address() {
         return "127.0.0.1:" + listener.getLocalPort();
     }

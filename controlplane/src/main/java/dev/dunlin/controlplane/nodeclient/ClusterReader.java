@@ -9,6 +9,7 @@ import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.base.discovery.Candidate;
+import dev.dunlin.base.discovery.PortRules;
 import dev.dunlin.base.discovery.SearchRules;
 import dev.dunlin.base.discovery.ServerView;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
@@ -83,11 +84,7 @@ public final class ClusterReader {
         @Override
         public Optional<ServerView> ask(HostPort address) {
             try {
-                return Optional.of(
-                        new ServerView(
-                                address,
-                                client.clusterNodes(address),
-                                client.clusterInfo(address)));
+                return Optional.of(viewBehind(address));
             } catch (NodeException e) {
                 // An authentication error is more useful to report than a node that is down.
                 failure = failure != null && failure.reason() == Reason.DENIED ? failure : e;
@@ -129,6 +126,23 @@ public final class ClusterReader {
                     "it belongs to another cluster now"
                             + other.identity().map(identity -> ", " + identity.label()).orElse(""));
         }
+    }
+
+    private ServerView viewBehind(HostPort address) throws NodeException {
+        try {
+            return view(address);
+        } catch (NodeException refused) {
+            return switch (ApplicationPorts.follow(client, refused).orElseThrow(() -> refused)) {
+                case PortRules.Found(HostPort clientPort) -> view(clientPort);
+                case PortRules.OutOfReach none ->
+                        throw new NodeException(
+                                address, Reason.UNREACHABLE, none.text(), PortRules.ADVICE);
+            };
+        }
+    }
+
+    private ServerView view(HostPort address) throws NodeException {
+        return new ServerView(address, client.clusterNodes(address), client.clusterInfo(address));
     }
 
     /// Throws unless a node answers at each of these addresses.

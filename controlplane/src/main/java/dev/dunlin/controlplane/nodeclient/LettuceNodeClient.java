@@ -58,6 +58,7 @@ public final class LettuceNodeClient implements NodeClient {
                     "modules",
                     "errorstats",
                     "cluster",
+                    "sentinel",
                     "keyspace");
 
     /// Added to a time limit that the node applies itself, so that the node's own answer comes
@@ -72,10 +73,17 @@ public final class LettuceNodeClient implements NodeClient {
 
     private final NodeConnections connections;
     private final MigrateArguments targets;
+    private final boolean usesTls;
 
     public LettuceNodeClient(Credentials credentials) {
         connections = new NodeConnections(credentials);
         targets = new MigrateArguments(connections, credentials);
+        usesTls = credentials.tls() != null;
+    }
+
+    @Override
+    public boolean usesTls() {
+        return usesTls;
     }
 
     @Override

@@ -45,6 +45,10 @@ public interface NodeClient extends AutoCloseable {
     /// {@return the node's view of the cluster, including the node itself, with the flag `myself`}
     List<ClusterNode> clusterNodes(HostPort node) throws NodeException;
 
+    default boolean usesTls() {
+        return false;
+    }
+
     /// The status of an atomic slot migration, which source and target carry out by themselves.
     ///
     /// @param text why it has failed, or its current phase

@@ -4,6 +4,8 @@ package dev.dunlin.controlplane.nodeclient;
 import static dev.dunlin.controlplane.nodeclient.ConnectFailures.rootText;
 
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Info;
+import dev.dunlin.base.discovery.PortRules;
 import dev.dunlin.base.secrets.TlsMaterial;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
 import io.lettuce.core.ClientOptions;
@@ -163,10 +165,33 @@ final class NodeConnections implements AutoCloseable {
                     if (refusal.wantsNoPassword()) {
                         return connect(place, "");
                     }
-                    return refusal.isWrongPassword() && passwords.size() > 1
-                            ? logIn(place, passwords.subList(1, passwords.size()))
+                    if (refusal.isWrongPassword() && passwords.size() > 1) {
+                        return logIn(place, passwords.subList(1, passwords.size()));
+                    }
+                    return refusal.isWrongPassword() && !credentials.user().isEmpty()
+                            ? toSentinelPort(place)
+                                    .exceptionallyCompose(_ -> CompletableFuture.failedFuture(e))
                             : CompletableFuture.failedFuture(e);
                 });
+    }
+
+    /// A Sentinel port does not know the nodes' users, and usually needs no login. It fails for any other port.
+    private CompletableFuture<StatefulRedisConnection<byte[], byte[]>> toSentinelPort(Place place) {
+        return connect(place, "")
+                .thenCompose(connection ->
+                        connection
+                                .async()
+                                .info("server")
+                                .toCompletableFuture()
+                                .orTimeout(COMMAND_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                                .handle((info, _) -> {
+                                    if (info != null
+                                            && PortRules.isSentinelPort(Info.parse(info))) {
+                                        return connection;
+                                    }
+                                    var _ = connection.closeAsync();
+                                    throw new RedisException("not a Sentinel port");
+                                }));
     }
 
     private CompletableFuture<StatefulRedisConnection<byte[], byte[]>> connect(

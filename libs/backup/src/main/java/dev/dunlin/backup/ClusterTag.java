@@ -6,7 +6,6 @@ import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.HostPort;
-import dev.dunlin.base.cluster.Info;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -62,13 +61,9 @@ public record ClusterTag(String id, String name) {
         return NONE;
     }
 
-    /// {@return the identity that one node names} A single server refuses the command.
+    /// {@return the identity that one node names}
     public static ClusterTag read(Link link) throws IOException {
-        Object reply = link.attempt("CLUSTER", "INFO");
-        if (reply instanceof Link.Refusal) {
-            return NONE;
-        }
-        return ClusterIdentity.of(Info.parse(reply.toString()))
+        return Servers.identity(link)
                 .map(found -> new ClusterTag(found.id(), found.name()))
                 .orElse(NONE);
     }

@@ -51,7 +51,7 @@ public final class NodeIncidents {
                 found.ask(servers, servers.shards().getFirst().address());
             } else {
                 members.forEach(node -> found.ask(servers, node));
-                if (found.answering != null) {
+                if (found.answering != null && servers.obstacle().isEmpty()) {
                     found.addMissing(servers, found.answering, members);
                 }
             }

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.cluster;
 
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.clusterbus.model.ExternalAddress;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeView;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Which address of a node is reported to a client: the TLS port to a TLS client, and the plain port to any other. A client of the
@@ -55,6 +58,19 @@ public record ClientPorts(boolean tlsCluster, boolean tlsClient, boolean externa
             return tls == tlsClient ? port(node) : 0;
         }
         return tls == tlsCluster ? node.address().port() : node.address().secondaryPort();
+    }
+
+    /// {@return the node's own address, and then its external one}
+    ///
+    /// @param ownIp for a node that does not know its own yet
+    public List<HostPort> addresses(NodeView node, String ownIp) {
+        NodeAddress own = of(node.address());
+        ExternalAddress external = node.endpoints().external();
+        return Stream.concat(
+                        Stream.of((own.ip().isEmpty() ? ownIp : own.ip()) + ":" + own.port()),
+                        Stream.ofNullable(external).map(each -> each.host() + ":" + each.port()))
+                .flatMap(text -> Stream.ofNullable(HostPort.parse(text)))
+                .toList();
     }
 
     /// {@return the address as CLUSTER NODES prints it}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.link.ClientLink;
@@ -9,6 +10,7 @@ import dev.dunlin.node.replication.PeerAddresses;
 import dev.dunlin.node.sentinel.ReplicaPortAddresses;
 import dev.dunlin.node.sentinel.SentinelView;
 import dev.dunlin.node.sentinel.StandaloneAddresses;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The shard, as it is shown to the client whose command runs.
@@ -29,6 +31,18 @@ public final class ClientPerspective {
 
     private static String ownIp(ClientLink link) {
         return link.localAddress().replaceAll(":[0-9]+$|[\\[\\]]", "");
+    }
+
+    /// {@return the value of [PortRules#ADDRESSES_FIELD]; empty until the node has joined its cluster}
+    public static String clientAddresses(CommandContext ctx) {
+        ClusterMember member = ctx.services().cluster();
+        if (member == null) {
+            return "";
+        }
+        String ownIp = ownIp(ctx.client().sender().link());
+        return ctx.client().portsIn(member).addresses(member.view().me(), ownIp).stream()
+                .map(HostPort::toString)
+                .collect(Collectors.joining(","));
     }
 
     /// {@return the addresses for INFO and ROLE}

@@ -11,7 +11,9 @@ import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
+import dev.dunlin.base.discovery.PortRules;
 import dev.dunlin.base.discovery.ServerView;
+import dev.dunlin.controlplane.nodeclient.ApplicationPorts;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.topology.Place;
@@ -61,6 +63,17 @@ public record NodeProbe(
                     view.size() > 1 && ServerView.isDeclaredLost(client.clusterInfo(address)),
                     client.info(address));
         } catch (NodeException e) {
+            PortRules.Result behind = ApplicationPorts.follow(client, e).orElse(null);
+            if (behind != null) {
+                throw new Refused(
+                        Refused.Code.PRECONDITION,
+                        address
+                                + " is a port for applications, which may lead to any node of its shard",
+                        "name the node's client port"
+                                + (behind instanceof PortRules.Found(HostPort port)
+                                        ? ", such as " + port
+                                        : ""));
+            }
             if (e.text().contains("cluster support disabled")) {
                 throw new Refused(
                         Refused.Code.PRECONDITION,

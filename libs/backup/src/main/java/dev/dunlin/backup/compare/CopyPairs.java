@@ -54,6 +54,7 @@ final class CopyPairs {
     private static List<CopyPair> ofReplicas(Servers servers) throws IOException {
         List<CopyPair> pairs = new ArrayList<>();
         List<Shard> primaries = servers.shards();
+        servers.requireNodes("a comparison of replicas reads every node");
         for (Shard primary : primaries) {
             ServerInfo info = servers.info(primary);
             List<CopyPair> found =

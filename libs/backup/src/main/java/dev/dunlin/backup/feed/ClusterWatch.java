@@ -167,6 +167,7 @@ public final class ClusterWatch implements Closeable {
         while (!threads.isShutdown()) {
             if (sinceListing() >= AGE_MAX.toNanos()) {
                 try (Link link = servers.connect(servers.findMember())) {
+                    servers.requireNodes("an archive and a standby follow each primary");
                     NodeReport _ = NodeReport.ask(link);
                     list(link);
                     seedFailure = null;

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -38,6 +39,12 @@ public final class Discovery {
 
     /// The result of the last search that has found a present view.
     private volatile @Nullable Candidate last;
+
+    /// Why the nodes cannot be used, if [#last] is only a port that stands in for them.
+    private volatile @Nullable BackupException obstacle;
+
+    /// The client ports to which seeds have led.
+    private final Map<HostPort, HostPort> clientPorts = new ConcurrentHashMap<>();
 
     /// Whether a node has ever shown the expected id.
     private volatile boolean seen;
@@ -79,7 +86,14 @@ public final class Discovery {
     }
 
     List<HostPort> seeds() {
-        return joined(knownNodes, given);
+        return joined(
+                knownNodes,
+                given.stream().map(seed -> clientPorts.getOrDefault(seed, seed)).toList());
+    }
+
+    /// {@return why the last search has found only a port that stands in for the nodes}
+    Optional<BackupException> obstacle() {
+        return Optional.ofNullable(obstacle);
     }
 
     void knownNodes(List<HostPort> nodes) {
@@ -127,7 +141,7 @@ public final class Discovery {
     private boolean isUnchanged(Candidate known, Servers servers) {
         ServerView then = known.view();
         if (then.nodes().isEmpty()) {
-            return given.size() == 1;
+            return given.size() == 1 || obstacle != null;
         }
         try {
             if (asksOnlyForNodes()) {
@@ -154,7 +168,8 @@ public final class Discovery {
         KnownCluster known = known();
         boolean isFirst = last == null || !id.isEmpty();
         var recalled = new AtomicBoolean();
-        try (var questions = new SeedQuestions(connect, asksOnlyForNodes())) {
+        try (var questions =
+                new SeedQuestions(connect, asksOnlyForNodes(), !known.nodes().isEmpty())) {
             List<HostPort> seeds = joined(id.isEmpty() ? List.of() : known.addresses(), given);
             Supplier<KnownCluster> remembered =
                     () -> {
@@ -181,11 +196,15 @@ public final class Discovery {
                 throw Parallel.interrupted();
             }
             if (found.isEmpty()) {
-                throw failure(rules.answers(), questions.failures());
+                throw failure(rules, questions.failures());
             }
             Candidate used = leads.conclude(rules, found.get(), given, recalled.get());
             seen |= used.identity() != null;
             last = used.isCurrent() ? used : last;
+            obstacle = questions.obstacle(used.address());
+            for (HostPort seed : given) {
+                rules.answerOf(seed).ifPresent(view -> clientPorts.put(seed, view.address()));
+            }
             return used.address();
         }
     }
@@ -197,12 +216,11 @@ public final class Discovery {
     }
 
     /// What a seed has answered comes first, because the user has named it, and a failure that will not pass comes before one that may.
-    private IOException failure(List<ServerView> answers, Map<HostPort, IOException> failures) {
+    private IOException failure(SearchRules rules, Map<HostPort, IOException> failures) {
         var reasons = new ArrayList<IOException>();
         for (HostPort seed : given) {
             Stream.ofNullable(failures.get(seed)).forEach(reasons::add);
-            answers.stream()
-                    .filter(answer -> answer.address().equals(seed))
+            rules.answerOf(seed).stream()
                     .map(answer ->
                             answer.identity()
                                     .map(other -> ofAnotherCluster(seed, other))

@@ -7,7 +7,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.discovery.PortRules;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.ValueCommands;
@@ -91,6 +93,11 @@ public final class Link implements Closeable {
         }
         // Any other error may mean that the server needs no password. The next command shows that.
         if (reply instanceof Refusal refusal && refusal.text().startsWith("WRONGPASS")) {
+            // A Sentinel port does not know the nodes' users, and usually needs no login.
+            if (attempt("INFO", "server") instanceof String info
+                    && PortRules.isSentinelPort(Info.parse(info))) {
+                return;
+            }
             throw error("the password", refusal);
         }
         login = as;

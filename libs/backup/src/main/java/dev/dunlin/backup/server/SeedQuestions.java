@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.server;
 
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
+import dev.dunlin.base.discovery.PortRules;
 import dev.dunlin.base.discovery.SearchRules;
 import dev.dunlin.base.discovery.ServerView;
 import java.io.IOException;
@@ -15,12 +17,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /// Asks the nodes of one search, each once and on a connection of its own.
 ///
@@ -37,11 +41,16 @@ final class SeedQuestions implements SearchRules.Network, AutoCloseable {
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Map<HostPort, CompletableFuture<ServerView>> questions = new HashMap<>();
     private final Map<HostPort, IOException> failures = new LinkedHashMap<>();
+    private final Map<HostPort, BackupException> obstacles = new ConcurrentHashMap<>();
     private final boolean onlyNodes;
+    private final boolean nodesWereReached;
     private boolean patient;
 
     /// @param onlyNodes see [Discovery#askOnlyForNodes]
-    SeedQuestions(Parallel.Task<HostPort, Link> connect, boolean onlyNodes) {
+    /// @param nodesWereReached if so, no port may stand in for them, because they can come back
+    SeedQuestions(
+            Parallel.Task<HostPort, Link> connect, boolean onlyNodes, boolean nodesWereReached) {
+        this.nodesWereReached = nodesWereReached;
         this.onlyNodes = onlyNodes;
         this.connect = connect;
     }
@@ -118,20 +127,83 @@ final class SeedQuestions implements SearchRules.Network, AutoCloseable {
     }
 
     private ServerView view(HostPort address, Link link) throws IOException {
-        if (onlyNodes) {
-            boolean single =
-                    link.attempt("CLUSTER", "NODES") instanceof Link.Refusal refusal
-                            && refusal.text().startsWith("ERR");
-            return new ServerView(address, single ? List.of() : Servers.nodes(link), Map.of());
+        Object info;
+        if (!onlyNodes) {
+            info = link.call("INFO");
+        } else if (link.attempt("CLUSTER", "NODES") instanceof Link.Refusal refusal
+                && refusal.text().startsWith("ERR")) {
+            info = link.attempt("INFO");
+        } else {
+            return ofNode(link);
         }
-        return link.info().number("cluster_enabled") == 0
+        Map<String, String> fields = fields(info);
+        if (PortRules.hidesCluster(fields)) {
+            return behind(address, fields, link.wire().usesTls());
+        }
+        return onlyNodes || Info.number(fields, "cluster_enabled", 0) == 0
                 ? new ServerView(address, List.of(), Map.of())
-                : new ServerView(address, Servers.nodes(link), clusterInfo(link));
+                : ofNode(link);
     }
 
-    /// {@return nothing if the server refuses the command, as one without cluster mode does}
+    private ServerView ofNode(Link link) throws IOException {
+        return new ServerView(
+                link.address(), Servers.nodes(link), onlyNodes ? Map.of() : clusterInfo(link));
+    }
+
+    /// {@return the view at the client port or, if that is out of reach and `port` can stand in for it, one without nodes}
+    private ServerView behind(HostPort port, Map<String, String> info, boolean tls)
+            throws IOException {
+        BackupException obstacle;
+        switch (PortRules.follow(port, info, tls, this::info)) {
+            case PortRules.Found(HostPort client) -> {
+                try (Link link = connect.run(client)) {
+                    return ofNode(link);
+                } catch (BackupException e) {
+                    obstacle = e;
+                }
+            }
+            case PortRules.OutOfReach none ->
+                    obstacle =
+                            new BackupException(
+                                    nodesWereReached
+                                            ? BackupException.Kind.UNSETTLED
+                                            : BackupException.Kind.PRECONDITION,
+                                    port + ": " + none.text(),
+                                    PortRules.ADVICE);
+        }
+        if (nodesWereReached || obstacle.mayPass() || !PortRules.showsWholeCluster(info)) {
+            throw obstacle;
+        }
+        obstacles.put(port, obstacle);
+        return new ServerView(port, List.of(), info);
+    }
+
+    private Map<String, String> info(HostPort address) {
+        try (Link link = connect.run(address)) {
+            return link.info().fields();
+        } catch (IOException _) {
+            // The caller reports the address as out of reach.
+            return Map.of();
+        }
+    }
+
+    /// {@return why the nodes behind this port cannot be used; null unless the port stands in for them}
+    @Nullable BackupException obstacle(HostPort port) {
+        return obstacles.get(port);
+    }
+
+    /// {@return nothing if the server refuses the command} A port that hides its cluster shows the identity in INFO instead.
     static Map<String, String> clusterInfo(Link link) throws IOException {
         Object reply = link.attempt("CLUSTER", "INFO");
+        return fields(
+                reply instanceof Link.Refusal(String why)
+                                && (why.contains("cluster support disabled")
+                                        || why.startsWith("NOPERM"))
+                        ? link.attempt("INFO", "cluster")
+                        : reply);
+    }
+
+    private static Map<String, String> fields(Object reply) {
         return reply instanceof Link.Refusal ? Map.of() : Info.parse(reply.toString());
     }
 

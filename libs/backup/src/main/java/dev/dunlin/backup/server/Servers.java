@@ -8,6 +8,7 @@ import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.advice.AdvisedCommand;
+import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.ClusterNodesParser;
 import dev.dunlin.base.cluster.HostPort;
@@ -134,6 +135,22 @@ public final class Servers implements Closeable {
     /// {@return a node that describes the cluster now} It uses no shared connection, so a node that hangs there does not delay it.
     public HostPort findMember() throws IOException {
         return discovery.search(this::loggedIn);
+    }
+
+    /// {@return why the cluster's nodes cannot be used, if one port of its only shard stands in for them} That port looks like a single server.
+    public Optional<BackupException> obstacle() throws IOException {
+        var _ = seed();
+        return discovery.obstacle();
+    }
+
+    /// Throws if the last search has met an [#obstacle].
+    ///
+    /// @param need what cannot be done without the nodes, such as "a restore blocks clients on every node"
+    public void requireNodes(String need) throws BackupException {
+        BackupException why = discovery.obstacle().orElse(null);
+        if (why != null) {
+            throw new BackupException(why.kind(), need + ", but " + why.getMessage(), why.advice());
+        }
     }
 
     public Discovery discovery() {
@@ -381,11 +398,11 @@ public final class Servers implements Closeable {
                 .orElse(null);
     }
 
-    /// {@return the addresses of all nodes that the seed can reach; none for a single server}
+    /// {@return the addresses of all nodes that the seed can reach; none for a single server} After an [#obstacle], it is the one port.
     public List<HostPort> members() throws IOException {
         HostPort seed = seed();
         if (ask(seed, Link::info).number("cluster_enabled") == 0) {
-            return List.of();
+            return discovery.obstacle().isPresent() ? List.of(seed) : List.of();
         }
         return members(seed, ask(seed, Servers::nodes));
     }
@@ -462,6 +479,11 @@ public final class Servers implements Closeable {
         } catch (IllegalArgumentException _) {
             throw link.notRedis();
         }
+    }
+
+    /// {@return the identity of the server's cluster, if it has one}
+    public static Optional<ClusterIdentity> identity(Link link) throws IOException {
+        return ClusterIdentity.of(SeedQuestions.clusterInfo(link));
     }
 
     public static BackupException unsettled(String what) {

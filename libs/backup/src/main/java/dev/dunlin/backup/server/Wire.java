@@ -31,6 +31,7 @@ final class Wire implements Closeable {
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final HostPort address;
+    private final boolean usesTls;
     private final int silenceMs;
     private final Socket socket = new Socket();
     private final InputStream in;
@@ -45,6 +46,7 @@ final class Wire implements Closeable {
             throws IOException {
         silenceMs = (int) silenceMax.toMillis();
         this.address = address;
+        this.usesTls = tls != null;
         try {
             socket.connect(
                     new InetSocketAddress(address.host(), address.port()),
@@ -73,6 +75,10 @@ final class Wire implements Closeable {
             secured.setSSLParameters(parameters);
         }
         return secured;
+    }
+
+    boolean usesTls() {
+        return usesTls;
     }
 
     /// Sets how long a read may wait; zero for a peer whose health the caller watches in another way.

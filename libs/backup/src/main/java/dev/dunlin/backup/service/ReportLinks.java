@@ -62,7 +62,9 @@ final class ReportLinks implements Closeable {
         List<Answer> answers = sendTo(members, report);
         if (listedIn(answers).isEmpty()) {
             try {
-                answers = sendTo(List.of(servers.findMember()), report);
+                HostPort member = servers.findMember();
+                servers.requireNodes("a report goes to every node");
+                answers = sendTo(List.of(member), report);
             } catch (BackupException e) {
                 Parallel.giveWay();
                 return Optional.of(e);

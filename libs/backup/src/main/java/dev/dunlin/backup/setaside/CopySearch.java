@@ -69,6 +69,7 @@ public final class CopySearch {
 
     private Result run() throws IOException {
         ask(List.of(servers.findMember()));
+        servers.requireNodes("any node may have set-aside copies");
         // A seed that has left the cluster may still have copies.
         ask(servers.seeds());
         if (answers().isEmpty()) {

@@ -86,7 +86,7 @@ public final class Leads {
     /// @param recalled whether the search has needed [#recall]
     public Candidate conclude(
             SearchRules rules, Candidate found, List<HostPort> seeds, boolean recalled) {
-        if (!found.isCurrent()) {
+        if (!found.isCurrent() || found.standing() == Candidate.Standing.SINGLE_SERVER) {
             return found;
         }
         Choice choice =
@@ -100,7 +100,7 @@ public final class Leads {
                     listener.onUnconfirmed(
                             found.address().toString(), files.getFirst().directory());
             case Choice.Clear _ -> {
-                if (recalled && !seeds.contains(found.address())) {
+                if (recalled && !rules.isOfSeed(found, seeds)) {
                     listener.onSeedsReplaced(found.address().toString());
                 }
                 if (found.identity() != null && !found.isolated()) {

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 public final class SearchRules {
     /// The way to the nodes. It keeps the reasons why nodes do not answer, for the caller's message.
     public interface Network {
-        /// {@return empty if the node does not answer}
+        /// {@return empty if the node does not answer} For a port that hides its cluster, it is the view at the client port; see [PortRules].
         Optional<ServerView> ask(HostPort address);
 
         /// Asks the peers of a node at once. {@return the views of those that answer}
@@ -164,7 +164,18 @@ public final class SearchRules {
                                 found ->
                                         found.standing() == Standing.BLANK
                                                 || last.includes(found)
-                                                || seeds.contains(found.address())));
+                                                || isOfSeed(found, seeds)));
+    }
+
+    /// {@return what was answered when this address was asked} It may be the view of another port.
+    public Optional<ServerView> answerOf(HostPort address) {
+        return views.getOrDefault(address, Optional.empty());
+    }
+
+    boolean isOfSeed(Candidate found, List<HostPort> seeds) {
+        return seeds.stream()
+                .map(seed -> answerOf(seed).map(ServerView::address).orElse(seed))
+                .anyMatch(found.address()::equals);
     }
 
     /// {@return the views of the nodes that have answered, in the order of the questions}

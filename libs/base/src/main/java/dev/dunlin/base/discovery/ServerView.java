@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /// What the server at one address says about its cluster.
 ///
-/// @param nodes its `CLUSTER NODES`; empty for a server without cluster mode
+/// @param nodes its `CLUSTER NODES`; empty for a server without cluster mode, and for a cluster of which only an application's port can be reached
 /// @param clusterInfo its `CLUSTER INFO`
 public record ServerView(
         HostPort address, List<ClusterNode> nodes, Map<String, String> clusterInfo) {

@@ -115,8 +115,10 @@ final class BackupCommands {
                                 || args.is(1, ServiceReport.OPTION)));
     }
 
+    /// It also works at a port that hides the cluster, because a backup may reach only that one.
     static void report(CommandContext ctx, Args args, ReplyWriter reply) {
-        ClusterCommands.member(ctx);
+        CommandException.check(ctx.services().clusterEnabled(), RespError.CLUSTER_DISABLED);
+        CommandException.check(ctx.services().cluster() != null, RespError.LOADING);
         if (args.is(1, BackupStatus.MADE_OPTION)) {
             ctx.services().records().lastBackup().made(positive(args, 2), args.text(4));
             ctx.services().records().restartLosses().backupMade();

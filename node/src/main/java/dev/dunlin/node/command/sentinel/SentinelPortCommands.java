@@ -7,6 +7,8 @@ import static dev.dunlin.node.command.args.Flag.STALE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.base.build.Build;
+import dev.dunlin.base.discovery.PortRules;
+import dev.dunlin.node.command.ClientPerspective;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.Handler;
@@ -79,7 +81,8 @@ public final class SentinelPortCommands {
                 "redis_mode:sentinel",
                 "run_id:" + ctx.services().observation().runId(),
                 "tcp_port:" + ctx.services().settings().get(NetworkDirectives.SENTINEL_PORT),
-                "dunlin_version:" + Build.VERSION);
+                "dunlin_version:" + Build.VERSION,
+                PortRules.ADDRESSES_FIELD + ":" + ClientPerspective.clientAddresses(ctx));
     }
 
     private static String sentinel(SentinelCommands.@Nullable Listed listed) {

@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.server;
 
+import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.DataLineage;
 import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.LocalNode;
 import dev.dunlin.base.config.StoredConfiguration;
+import dev.dunlin.base.discovery.PortRules;
 import dev.dunlin.base.feed.FeedStatus;
 import dev.dunlin.node.acl.LoginInfo;
 import dev.dunlin.node.backup.ServiceReports;
 import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.node.command.ClientPerspective;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.NodeServices;
 import dev.dunlin.node.config.Directives;
@@ -28,12 +31,15 @@ public final class ClusterSection {
 
     static void write(InfoText text, CommandContext ctx, boolean showsCluster) {
         text.field("cluster_enabled", showsCluster);
-        if (!showsCluster) {
+        NodeServices services = ctx.services();
+        if (!services.clusterEnabled()) {
             return;
         }
-        NodeServices services = ctx.services();
         // Null until the node has joined.
         ClusterMember member = services.cluster();
+        if (!showsCluster) {
+            hiddenCluster(text, ctx, member);
+        }
         FeedStatus feed = feed(ctx);
         services.stats().leaseWaits.writeInfo(text, ctx.steadyMs());
         node(text, ctx);
@@ -54,6 +60,18 @@ public final class ClusterSection {
                 .fields(services.observation().flushes().fields())
                 .fields(services.network().infoFields())
                 .fields(member == null ? Map.of() : services.inSync().facts().fields());
+    }
+
+    /// Lets `clusterctl` recognize the cluster at a port where CLUSTER is refused.
+    private static void hiddenCluster(
+            InfoText text, CommandContext ctx, @Nullable ClusterMember member) {
+        text.field(PortRules.ADDRESSES_FIELD, ClientPerspective.clientAddresses(ctx))
+                .field(PortRules.UNSHARDED_FIELD, member != null && member.isUnsharded());
+        ClusterIdentity identity = member == null ? null : member.view().identity();
+        if (identity != null) {
+            text.field(ClusterIdentity.ID_FIELD, identity.id())
+                    .field(ClusterIdentity.NAME_FIELD, identity.name());
+        }
     }
 
     /// The settings and the state that belong to no single feature.

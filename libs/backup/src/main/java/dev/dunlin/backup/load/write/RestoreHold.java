@@ -48,6 +48,7 @@ public final class RestoreHold {
     public RestoreHold(Target target, Progress progress) throws IOException {
         this.servers = target.servers();
         this.progress = progress;
+        servers.requireNodes("a restore blocks the clients of every node");
         primaries = target.shards().stream().map(Shard::address).toList();
         possible = target.isCluster();
         for (HostPort primary : primaries) {
