@@ -41,10 +41,11 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "",
-            "Refused (exit 4) if a shard has no copy left, or if a backup is known to be",
-            "newer, unless you name a backup or accept the loss. Data that it replaces is set",
-            "aside. --from writes to the nodes itself, so it needs their password even with a",
-            "control plane. If it is interrupted, run it again.",
+            "Refused (exit 4) if a shard has no copy left, or if a backup is or may be newer,",
+            "unless you name a backup or accept the loss. Data that it replaces is set aside.",
+            "--from writes to the nodes itself, so it needs their password even with a",
+            "control plane. It exits with 5 if the load is not whole. If it is interrupted,",
+            "run it again.",
             "",
             "To set data aside, the nodes' user needs +setaside. With --from, it also needs",
             "the rights of restore, and +changefeed|loaded +changefeed|on.",
@@ -79,7 +80,8 @@ final class RecoverCommand implements Callable<Integer> {
             names = "--accept-data-loss",
             description =
                     "Use no backup: shards without a copy start empty,"
-                            + " and others with what their nodes have.")
+                            + " and others with what their nodes have."
+                            + " With --from, it only keeps nodes whose data is of unknown age, such as Redis replicas.")
     boolean acceptDataLoss;
 
     @Option(
@@ -121,10 +123,6 @@ final class RecoverCommand implements Callable<Integer> {
             throw CliException.usage(
                     "--skip-memory-check and the --s3 options are for --from",
                     clusterctl("recover --from PLACE"));
-        }
-        if (from != null && acceptDataLoss) {
-            throw CliException.usage(
-                    "--from and --accept-data-loss are mutually exclusive", "leave one out");
         }
         if (from != null && change.detach) {
             throw CliException.usage(

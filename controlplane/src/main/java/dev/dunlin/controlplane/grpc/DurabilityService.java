@@ -105,19 +105,18 @@ public final class DurabilityService extends DurabilityServiceGrpc.DurabilitySer
             spares.add(ClusterService.address(spare));
         }
         return new Recoveries(changes)
-                .plan(snapshot, missing(request), spares, request.getBackupTimeMs());
+                .plan(
+                        snapshot,
+                        missing(request),
+                        spares,
+                        request.getBackupTimeMs(),
+                        request.getAcceptDataLoss());
     }
 
-    private static Recover.Missing missing(RecoverRequest request) throws Refused {
-        if (!request.getFromBackup()) {
-            return request.getAcceptDataLoss() ? Recover.Missing.EMPTY : Recover.Missing.REFUSE;
+    private static Recover.Missing missing(RecoverRequest request) {
+        if (request.getFromBackup()) {
+            return Recover.Missing.BACKUP;
         }
-        if (request.getAcceptDataLoss()) {
-            throw new Refused(
-                    Refused.Code.INVALID,
-                    "slots cannot both come from a backup and start empty",
-                    clusterctl("recover --help"));
-        }
-        return Recover.Missing.BACKUP;
+        return request.getAcceptDataLoss() ? Recover.Missing.EMPTY : Recover.Missing.REFUSE;
     }
 }

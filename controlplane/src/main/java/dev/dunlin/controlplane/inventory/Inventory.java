@@ -278,7 +278,10 @@ public final class Inventory {
                 shard.durability().nodes().stream()
                         .map(snapshot::infoOf)
                         .anyMatch(CopyAge::awaitsRepair);
-        return new ShardCopies(shard, survivor, complete, damaged, all);
+        ClusterNode best = shard.best();
+        long doubtUntilMs =
+                best == null ? 0 : CopyAge.doubtUntilMs(snapshot.infoOf(best), best.isPrimary());
+        return new ShardCopies(shard, survivor, complete, damaged, doubtUntilMs, all);
     }
 
     private boolean hasServedItsData(ClusterNode primary) {

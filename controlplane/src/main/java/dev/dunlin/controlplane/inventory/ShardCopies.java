@@ -16,11 +16,13 @@ import org.jspecify.annotations.Nullable;
 /// @param survivor the data of the nodes that answer, as that of the newest; null if none answers
 /// @param complete whether that node has restarted as a member of the in-sync set, so that its files have every acknowledged write
 /// @param damaged whether a node that answers could not load its files
+/// @param doubtUntilMs see [CopyAge#doubtUntilMs], for the node with the best copy
 public record ShardCopies(
         Survivors.Shard shard,
         @Nullable Copy survivor,
         boolean complete,
         boolean damaged,
+        long doubtUntilMs,
         List<Copy> all) {
     /// An idle replica hears from its primary every 10 s, and clocks differ. So a running node is older than another copy only beyond this.
     private static final long MARGIN_MS = 15_000;
@@ -78,6 +80,11 @@ public record ShardCopies(
         return survivor.timeMs() >= 0
                 && !complete
                 && timeMs - survivor.timeMs() > (hasOnlyFiles() ? 0 : MARGIN_MS);
+    }
+
+    /// {@return whether a copy with the writes up to this time cannot be compared with the nodes, because the age of their data is unknown}
+    public boolean isIncomparableWith(long timeMs) {
+        return !complete && timeMs > 0 && timeMs <= doubtUntilMs && !isOlderThan(timeMs);
     }
 
     /// {@return the copies that can be read and are newer than all nodes that answer, the newest first}

@@ -32,12 +32,16 @@ import org.jspecify.annotations.Nullable;
 public record Recoveries(Changes changes) {
     /// @param spares further blank nodes, which are used first
     public Plan plan(Recover.Missing missing, List<HostPort> spares) throws Refused {
-        return plan(settled(), missing, spares, 0);
+        return plan(settled(), missing, spares, 0, missing == Recover.Missing.EMPTY);
     }
 
-    /// Same, for a snapshot of [#settled], and with [Recover.Request#backupMs].
+    /// Same, for a snapshot of [#settled], and with [Recover.Request#backupMs] and [Recover.Request#acceptsLoss].
     public Plan plan(
-            ClusterSnapshot snapshot, Recover.Missing missing, List<HostPort> spares, long backupMs)
+            ClusterSnapshot snapshot,
+            Recover.Missing missing,
+            List<HostPort> spares,
+            long backupMs,
+            boolean acceptsLoss)
             throws Refused {
         List<NodeProbe> blank = new ArrayList<>(changes.probe(spares));
         for (Survivors.Shard shard : new Survivors(snapshot).shards()) {
@@ -57,7 +61,8 @@ public record Recoveries(Changes changes) {
                                 blank,
                                 null,
                                 backupMs,
-                                missing == Recover.Missing.EMPTY ? heldKeys(snapshot) : Map.of())));
+                                missing == Recover.Missing.EMPTY ? heldKeys(snapshot) : Map.of(),
+                                acceptsLoss)));
     }
 
     /// {@return how many keys the best copy of each shard has in its slots that wait for a backup}

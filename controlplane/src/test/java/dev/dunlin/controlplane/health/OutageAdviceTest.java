@@ -316,6 +316,32 @@ class OutageAdviceTest {
     }
 
     @Test
+    void givenASurvivorOfUnknownAge_whenThereIsABackup_thenTheOperatorMustChoose() throws Refused {
+        restartFourWithFilesOf(60_000);
+        var datedByModification = new HashMap<>(infoOfFour);
+        datedByModification.put(CopyAge.ESTIMATED_FIELD, "1");
+        var ofRedis = Map.of("db0", "keys=10", "master_link_down_since_seconds", "5");
+
+        for (Map<String, String> info : List.of(datedByModification, ofRedis)) {
+            infoOfFour = info;
+
+            assertThat(refusal(Recover.Missing.REFUSE))
+                    .hasMessageContainingAll("is unknown", "/backups", "--accept-data-loss");
+            assertThat(catchThrowableOfType(Refused.class, this::planFromBackup))
+                    .hasMessageContaining("is unknown");
+            assertThat(plan(Recover.Missing.EMPTY).warnings())
+                    .anyMatch(text -> text.contains("is unknown"));
+            var accepted =
+                    new Recover.Request(
+                            Recover.Missing.BACKUP, List.of(), null, 50_000, Map.of(), true);
+            assertThat(
+                            Recover.plan(snapshot(), Plan.Kind.RECOVER, accepted)
+                                    .stepsOf(Step.HoldSlots.class))
+                    .isEmpty();
+        }
+    }
+
+    @Test
     void givenAStandbyThatIsNewerThanAnyBackup_whenAShardIsLost_thenItIsNamed() throws Refused {
         lose(1, 4);
         infoOfAll =
@@ -467,6 +493,8 @@ class OutageAdviceTest {
             throws Refused {
         lossless = true;
         restartFourWithFilesOf(10_000);
+        infoOfAll = new HashMap<>(infoOfAll);
+        infoOfAll.put(CopyAge.TIME_FIELD, "100000");
         lose(2);
 
         assertAdvice(Check.KEEPERS_LOST, "clusterctl recover --from /backups");

@@ -232,7 +232,8 @@ final class DrillOperator {
                                             new Recoveries(changes).settled(),
                                             missing,
                                             spares,
-                                            source == null ? 0 : source.timeMs());
+                                            source == null ? 0 : source.timeMs(),
+                                            false);
                     survivors.shards().stream()
                             .filter(survivors::isStopped)
                             .forEach(shard -> chosen = chosen.union(shard.primary().slots()));

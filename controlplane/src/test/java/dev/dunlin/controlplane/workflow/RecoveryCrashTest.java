@@ -74,7 +74,8 @@ class RecoveryCrashTest {
                                     harness.changes.snapshot(),
                                     Recover.Missing.BACKUP,
                                     lossless ? List.of(cluster.start().address) : List.of(),
-                                    backup.timeMs());
+                                    backup.timeMs(),
+                                    false);
             if (call > 0) {
                 client.crashAfter(call);
             }

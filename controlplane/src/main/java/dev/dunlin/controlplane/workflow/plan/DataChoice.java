@@ -17,6 +17,7 @@ import dev.dunlin.controlplane.inventory.ShardCopies;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.nodeclient.Survivors;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -70,6 +71,7 @@ final class DataChoice {
             hold.replace(leader, found.slots());
         } else {
             requireNoNewerBackup(found);
+            requireKnownAge(found, leader);
             warnOfLoss(found, leader);
         }
         warnOfNewerCopies(found);
@@ -140,6 +142,38 @@ final class DataChoice {
                             + "; load it, or recover without it with --accept-data-loss",
                     clusterctl("recover --from", newer.get().place()).asTyped());
         }
+    }
+
+    /// Nothing but the operator can choose between a backup and data of unknown age.
+    private void requireKnownAge(ShardCopies found, ClusterNode leader) throws Refused {
+        boolean fromBackup = request.missing() == Recover.Missing.BACKUP;
+        Optional<Copy> known =
+                found.all().stream()
+                        .filter(copy ->
+                                copy.isLoadable() && found.isIncomparableWith(copy.timeMs()))
+                        .max(Comparator.comparingLong(Copy::timeMs));
+        if (fromBackup ? !found.isIncomparableWith(request.backupMs()) : known.isEmpty()) {
+            return;
+        }
+        String doubt =
+                "the age of the data on "
+                        + leader.name()
+                        + " is unknown, so "
+                        + (fromBackup ? "the backup" : known.orElseThrow().text())
+                        + " may be newer";
+        if (request.acceptsLoss() || request.leader() != null) {
+            warn(found, doubt);
+            return;
+        }
+        throw new Refused(
+                Refused.Code.PRECONDITION,
+                "for the slots "
+                        + found.slots()
+                        + ", "
+                        + doubt
+                        + "; to load the backup, copy the files of this shard's nodes, stop those nodes and recover with --from;"
+                        + " to keep the node's data, add --accept-data-loss",
+                clusterctl("recover --accept-data-loss").asTyped());
     }
 
     private void warnOfLoss(ShardCopies found, ClusterNode leader) {

@@ -59,18 +59,20 @@ public final class Recover {
     /// @param leader the node that is to lead its shard in place of the best copy; or null
     /// @param backupMs up to which Unix time the backup has the writes. It also replaces survivors that are older; 0 for none
     /// @param heldKeys how many keys nodes have in their slots that wait for a backup, as far as they were counted
+    /// @param acceptsLoss whether data of unknown age is kept although a backup may be newer
     public record Request(
             Missing missing,
             List<NodeProbe> spares,
             @Nullable ClusterNode leader,
             long backupMs,
-            Map<NodeId, Long> heldKeys) {
+            Map<NodeId, Long> heldKeys,
+            boolean acceptsLoss) {
         public Request(
                 Missing missing,
                 List<NodeProbe> spares,
                 @Nullable ClusterNode leader,
                 long backupMs) {
-            this(missing, spares, leader, backupMs, Map.of());
+            this(missing, spares, leader, backupMs, Map.of(), missing == Missing.EMPTY);
         }
 
         public Request(Missing missing, List<NodeProbe> spares, @Nullable ClusterNode leader) {
