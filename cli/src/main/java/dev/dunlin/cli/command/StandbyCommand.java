@@ -99,9 +99,15 @@ final class StandbyCommand implements Callable<Integer> {
     @Mixin PartnerOptions partner = new PartnerOptions();
 
     @Option(
-            names = {"-y", "--yes", "--accept-data-loss"},
-            description = "Do not ask for confirmation.")
+            names = {"-y", "--yes"},
+            description =
+                    "Do not ask for confirmation. It accepts no loss, so it is not enough for promote.")
     boolean yes;
+
+    @Option(
+            names = "--accept-data-loss",
+            description = "For promote: give up the writes that have not arrived, without asking.")
+    boolean acceptDataLoss;
 
     @Option(names = "--accept-loss", hidden = true)
     boolean acceptLoss;
@@ -436,8 +442,8 @@ final class StandbyCommand implements Callable<Integer> {
             throw new PlanShown();
         }
         Terminal terminal = session.terminal();
-        if (!yes
-                && !acceptLoss
+        boolean consents = acceptDataLoss || acceptLoss || (yes && option.equals("--yes"));
+        if (!consents
                 && !(terminal.interactive() && run.ask(() -> terminal.confirm(own, question)))) {
             throw new CliException(
                     ExitCode.NEEDS_APPROVAL,

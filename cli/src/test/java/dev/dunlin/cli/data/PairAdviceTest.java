@@ -182,7 +182,8 @@ class PairAdviceTest {
         TestServers east = named("east", TestServers.ofOneShard(temp));
         TestServers west = named("west", TestServers.ofOneShard(temp));
         follow(west, east).stop();
-        expect(0, "standby", "promote", "--context", "west", "--yes");
+        expect(10, "standby", "promote", "--context", "west", "--yes");
+        expect(0, "standby", "promote", "--context", "west", "--accept-data-loss");
 
         assertThat(expect(5, "check", "--context", "east")).contains("BOTH_ACTIVE");
         assertThat(expect(0, "standby", "status", "--context", "west"))
@@ -212,7 +213,7 @@ class PairAdviceTest {
         // A connection from before the cluster had its id is not checked again.
         east.run("CLIENT KILL TYPE normal");
         follower.awaitOutput("belongs to another cluster");
-        expect(0, "standby", "promote", "--context", "west", "--yes");
+        expect(0, "standby", "promote", "--context", "west", "--accept-data-loss");
 
         named("east", east);
 
