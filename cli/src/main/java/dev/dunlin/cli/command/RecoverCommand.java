@@ -16,9 +16,11 @@ import dev.dunlin.cli.command.session.BackupRecovery;
 import dev.dunlin.cli.command.session.ChangeFlow;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.command.session.WorkflowWatcher;
+import dev.dunlin.cli.command.transfer.AcceptOptions;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.output.Words;
 import dev.dunlin.controlplane.v1.CancelWorkflowRequest;
+import dev.dunlin.controlplane.v1.ClusterStatus;
 import dev.dunlin.controlplane.v1.GetStatusRequest;
 import dev.dunlin.controlplane.v1.Plan;
 import dev.dunlin.controlplane.v1.RecoverRequest;
@@ -71,6 +73,8 @@ final class RecoverCommand implements Callable<Integer> {
 
     @Mixin StoreOptions store = new StoreOptions();
 
+    @Mixin AcceptOptions accept = new AcceptOptions();
+
     @Option(
             names = "--skip-memory-check",
             description = "Load the backup even if it seems not to fit under maxmemory.")
@@ -119,9 +123,9 @@ final class RecoverCommand implements Callable<Integer> {
     }
 
     private void requireValid() {
-        if (from == null && (store.isGiven() || skipMemoryCheck)) {
+        if (from == null && (store.isGiven() || skipMemoryCheck || !accept.kinds().isEmpty())) {
             throw CliException.usage(
-                    "--skip-memory-check and the --s3 options are for --from",
+                    "--accept, --skip-memory-check and the --s3 options are for --from",
                     clusterctl("recover --from PLACE"));
         }
         if (from != null && change.detach) {
@@ -139,9 +143,22 @@ final class RecoverCommand implements Callable<Integer> {
             if (!plan.hasHold()) {
                 session.note(
                         "note: every slot has a surviving copy that is not known to be older, so the backup is not used");
+                ClusterStatus status =
+                        connection.call(
+                                c -> c.cluster().getStatus(GetStatusRequest.getDefaultInstance()));
+                List<String> lost = reportedLosses(status);
                 flow.run(
-                        plan.toBuilder().addAllWarnings(missingKeys(place, connection)).build(),
+                        plan.toBuilder()
+                                .addAllWarnings(lost.isEmpty() ? emptySlots(place, status) : lost)
+                                .build(),
                         clusterctl("recover --yes").asTyped());
+                if (!lost.isEmpty() && !change.dryRun && plan.getStepsCount() == 0) {
+                    throw new CliException(
+                            ExitCode.FINDINGS,
+                            "nothing was loaded, because the shards that have lost writes serve clients",
+                            "nothing was changed",
+                            Advice.of("run the restore that ", clusterctl("check"), " prints"));
+                }
                 return ExitCode.OK.status();
             }
             return new DataRun(session.terminal())
@@ -152,7 +169,8 @@ final class RecoverCommand implements Callable<Integer> {
                                                     flow,
                                                     change,
                                                     run,
-                                                    clusterctl("recover --yes").asTyped())
+                                                    clusterctl("recover --yes").asTyped(),
+                                                    accept.kinds())
                                             .run(
                                                     plan,
                                                     store.store(
@@ -173,27 +191,27 @@ final class RecoverCommand implements Callable<Integer> {
     }
 
     /// {@return warnings about shards that serve without their keys} No plan includes such a shard.
-    private List<String> missingKeys(String place, Connection connection) {
-        var status =
-                connection.call(c -> c.cluster().getStatus(GetStatusRequest.getDefaultInstance()));
-        List<String> reported =
-                status.getFindingsList().stream()
-                        .filter(finding -> finding.getId().equals("DATA_LOST"))
-                        .map(finding ->
-                                finding.getObject()
-                                        + ": "
-                                        + finding.getEvidence()
-                                        + "; next: "
-                                        + finding.getRemedy())
-                        .toList();
-        // Redis and earlier releases report no loss.
+    private static List<String> reportedLosses(ClusterStatus status) {
+        return status.getFindingsList().stream()
+                .filter(finding -> finding.getId().equals("DATA_LOST"))
+                .map(finding ->
+                        finding.getObject()
+                                + ": "
+                                + finding.getEvidence()
+                                + "; next: "
+                                + finding.getRemedy())
+                .toList();
+    }
+
+    /// {@return the same for Redis and earlier releases, which report no loss}
+    private List<String> emptySlots(String place, ClusterStatus status) {
         var slots =
                 status.getNodesList().stream()
                         .filter(node -> node.hasKeys() && node.getKeys() == 0)
                         .flatMap(node -> node.getSlotsList().stream())
                         .toList();
-        if (!reported.isEmpty() || slots.isEmpty()) {
-            return reported;
+        if (slots.isEmpty()) {
+            return List.of();
         }
         String ranges = Words.ranges(slots).replace(" ", ",");
 

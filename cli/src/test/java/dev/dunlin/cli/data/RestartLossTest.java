@@ -83,6 +83,7 @@ class RestartLossTest {
                 .doesNotContain("newest");
         assertThat(json("recover", "--from", place).findPath("warnings").toString())
                 .contains("without its data", "--only-missing");
+        assertThat(shop.clusterctl(5, "recover", "--from", place)).contains("nothing was loaded");
         assertThat(shop.clusterctl(0, "backup", place, "--keep", 1))
                 .contains("lacks the lost writes")
                 .doesNotContain("Deleted");

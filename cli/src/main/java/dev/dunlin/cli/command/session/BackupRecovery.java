@@ -6,7 +6,9 @@ import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.archive.PointInTime;
 import dev.dunlin.backup.load.SlotLoad;
 import dev.dunlin.backup.load.model.ChosenSlots;
+import dev.dunlin.backup.load.model.CopyVerdict;
 import dev.dunlin.backup.load.model.LoadCounts;
+import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.backup.load.staging.Staging;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.store.Store;
@@ -32,6 +34,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -40,8 +43,13 @@ import java.util.stream.Stream;
 /// The data does not pass through the control plane, which need not reach the backup.
 ///
 /// @param commandWithYes the command that repeats this one
+/// @param accepted the omissions despite which the load counts as whole
 public record BackupRecovery(
-        ChangeFlow flow, ChangeOptions change, DataRun run, Advice commandWithYes) {
+        ChangeFlow flow,
+        ChangeOptions change,
+        DataRun run,
+        Advice commandWithYes,
+        Set<OmissionKind> accepted) {
     private static final Duration WAIT = Duration.ofSeconds(30);
 
     /// {@return the Unix time up to which the newest backup or the archive's log has the writes; 0 if the place has neither}
@@ -146,8 +154,14 @@ public record BackupRecovery(
                         + " wait for the backup; the same command finishes the load");
         LoadCounts written = load.write(backup.inputs(), log);
         load.release();
-        LoadSource.of(backup, logEnd)
-                .reportLoaded(servers, new ChosenSlots(load.slots()), written, run.progress());
+        // An omission only changes the exit status, because a refusal would prolong the outage.
+        var verdict = new CopyVerdict(written.leftOut(), accepted);
+        run.conclude(verdict);
+        run.stateNow(() -> "the slots " + load.slotsText() + " are served again");
+        if (verdict.passes()) {
+            LoadSource.of(backup, logEnd)
+                    .reportLoaded(servers, new ChosenSlots(load.slots()), written, run.progress());
+        }
         String loaded =
                 Results.loaded("Restore", List.of(source), false, written, run.seconds()).text();
         return preview.addTo(
