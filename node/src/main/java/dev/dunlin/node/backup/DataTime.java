@@ -31,6 +31,10 @@ public final class DataTime {
     private final Path file;
     private long timeMs;
     private boolean fromFiles = true;
+
+    /// Whether the loaded files give no earliest time, as those of Redis.
+    private boolean undated;
+
     private boolean storedInFiles;
 
     /// The replication offset at the last tick, and when it last changed.
@@ -95,6 +99,7 @@ public final class DataTime {
     public void loaded(StoredTime stored, long loadedOffset) {
         if (timeMs > 0) {
             timeMs = Math.min(stored.timeMs(timeMs), limitMs);
+            undated = stored.fromMs() == 0;
         }
         offset = loadedOffset;
         storedInFiles = stored.fromMs() > 0;
@@ -158,5 +163,8 @@ public final class DataTime {
 
     public void writeInfo(InfoText text) {
         text.field(CopyAge.TIME_FIELD, timeMs).field(CopyAge.FROM_FILES_FIELD, fromFiles);
+        if (undated && fromFiles) {
+            text.field(CopyAge.ESTIMATED_FIELD, true);
+        }
     }
 }

@@ -195,6 +195,15 @@ class KnownCopiesTest {
         assertThat(known(node, KnownCopy.Kind.BACKUP)).isEmpty();
     }
 
+    @Test
+    void givenFilesWithoutATime_whenLoaded_thenTheirAgeIsOnlyAnEstimate() throws Exception {
+        try (Node standalone = start("other", otherPort, "cluster-enabled no")) {
+            assertThat(line(standalone, "SET key value")).isEqualTo("+OK");
+        }
+
+        assertThat(info(start("other", otherPort), CopyAge.ESTIMATED_FIELD)).isEqualTo("1");
+    }
+
     @ParameterizedTest
     @FieldSource("FILES")
     void givenOldFiles_whenCopiedBackWithNewTimes_thenTheirDataIsNoNewer(String directive)
@@ -228,6 +237,7 @@ class KnownCopiesTest {
             try (Node restarted = start("other", otherPort, directive)) {
                 assertThat(Long.parseLong(info(restarted, CopyAge.TIME_FIELD)))
                         .isBetween(beforeMs, afterMs + round * 100L);
+                assertThat(line(restarted, "INFO cluster")).doesNotContain(CopyAge.ESTIMATED_FIELD);
                 ask(restarted, "SAVE");
                 ask(restarted, "BGREWRITEAOF");
                 TestNodes.awaitRewritten(restarted);
