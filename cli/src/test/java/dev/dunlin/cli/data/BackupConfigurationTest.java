@@ -134,7 +134,16 @@ class BackupConfigurationTest {
                 (Object[])
                         "ACL SETUSER saver on >x +ping +info +cluster|nodes +cluster|info +replconf +psync"
                                 .split(" ", -1));
-        cluster.each("ACL", "SETUSER", "loader", "on", ">x", "~*", "+@all", "-@admin");
+        cluster.each(
+                "ACL",
+                "SETUSER",
+                "loader",
+                "on",
+                ">x",
+                "~*",
+                "+@all",
+                "-@admin",
+                "+cluster|durability");
 
         Object[] backup = {"backup", place, "--user", "saver", "--password-file", password};
         assertThat(cluster.clusterctl(4, backup))

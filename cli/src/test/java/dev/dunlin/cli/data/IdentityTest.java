@@ -149,6 +149,10 @@ class IdentityTest {
             through(shop, balancer.port(), 0, "restore", place, "--flush", "--yes");
             assertThat(shop.loads()).hasSize(1);
 
+            shop.run("ACL SETUSER ops -@admin");
+            assertThat(through(shop, primary, 7, "restore", place, "--flush", "--yes", login))
+                    .contains("+cluster|durability");
+
             // As behind NAT, where the address that a node has for itself is that of another
             // server.
             shop.run("CONFIG SET cluster-announce-port " + other.port(0));

@@ -4,7 +4,6 @@ package dev.dunlin.backup.load.write;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
-import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.formats.rdb.ValueCommands;
 import java.io.IOException;
 import java.util.List;
@@ -46,8 +45,7 @@ public final class Probes {
     }
 
     static boolean mayHoldSlots(Link link) throws IOException {
-        return link.info().fields().containsKey(SlotHold.SERIAL_FIELD)
-                && isPermitted(link, "CLUSTER", "DURABILITY", "STATUS");
+        return isPermitted(link, "CLUSTER", "DURABILITY", "STATUS");
     }
 
     /// Held slots are refused only after the check for different slots.

@@ -44,7 +44,7 @@ public final class RestoreHold {
     private final List<HostPort> primaries;
     private boolean possible;
 
-    /// Asks the nodes, and changes nothing.
+    /// Asks the nodes, and changes nothing. It throws if they could hold slots, but cannot be reached or do not allow it.
     public RestoreHold(Target target, Progress progress) throws IOException {
         this.servers = target.servers();
         this.progress = progress;
@@ -53,7 +53,20 @@ public final class RestoreHold {
         possible = target.isCluster();
         for (HostPort primary : primaries) {
             nodes.put(primary, servers.ask(primary, Link::info));
-            possible = possible && servers.ask(primary, Probes::mayHoldSlots);
+        }
+        possible &=
+                nodes.values().stream()
+                        .allMatch(info -> info.fields().containsKey(SlotHold.SERIAL_FIELD));
+        for (HostPort primary : possible ? primaries : List.<HostPort>of()) {
+            if (!servers.ask(primary, Probes::mayHoldSlots)) {
+                throw new BackupException(
+                        BackupException.Kind.DENIED,
+                        "a restore blocks the clients of every node, but "
+                                + primary
+                                + " does not allow that to the user "
+                                + servers.user(),
+                        "give the user +cluster|durability +multi +discard, or use --merge, which blocks no client");
+            }
         }
         try (Servers impatient = servers.impatient(SILENCE_MAX)) {
             for (HostPort node : possible ? servers.members() : List.<HostPort>of()) {
@@ -74,7 +87,7 @@ public final class RestoreHold {
                         + why.getMessage());
     }
 
-    /// {@return whether all primaries can hold slots for this user}
+    /// {@return whether all primaries can hold slots}
     public boolean isPossible() {
         return possible;
     }
