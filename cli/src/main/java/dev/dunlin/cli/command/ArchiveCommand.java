@@ -177,7 +177,8 @@ final class ArchiveCommand implements Callable<Integer> {
             stop.accept(archiver::stop);
             return Results.withArchive(
                     Results.line("Archive", "Stopped archiving to " + opened.address("")),
-                    Optional.of(archiver.run()));
+                    Optional.of(archiver.run()),
+                    false);
         }
     }
 

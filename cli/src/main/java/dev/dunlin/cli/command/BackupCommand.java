@@ -156,7 +156,8 @@ final class BackupCommand implements Callable<Integer> {
         return Results.withArchive(
                 RetentionView.withHolds(
                         Results.list(states), new Pruner(store, run.progress()).ledgers(states)),
-                new ArchiveLog(store).index(run.progress()).map(ArchiveIndex::restorable));
+                new ArchiveLog(store).index(run.progress()).map(ArchiveIndex::restorable),
+                false);
     }
 
     private Results.Result preview(DataRun run) throws IOException {

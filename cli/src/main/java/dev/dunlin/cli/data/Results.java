@@ -102,7 +102,9 @@ public final class Results {
                                 Words.count(archive.bases(), "base backup"),
                                 Words.count(archive.segments(), "segment"));
         return withArchive(
-                new Result(backup.text() + text, document), Optional.of(archive.restorable()));
+                new Result(backup.text() + text, document),
+                Optional.of(archive.restorable()),
+                true);
     }
 
     public static Result list(Map<StoredBackup, StoredBackup.State> backups) throws IOException {
@@ -137,21 +139,27 @@ public final class Results {
     /// {@return the result, followed by the times that an archive can restore}
     ///
     /// @param restorable empty without an archive
+    /// @param verified whether this command has read all objects that those times need
     public static Result withArchive(
-            Result result, Optional<List<ArchiveIndex.Interval>> restorable) {
+            Result result, Optional<List<ArchiveIndex.Interval>> restorable, boolean verified) {
         if (restorable.isEmpty()) {
             return result;
         }
-        var table = new Table("RESTORABLE FROM", "TO", "LENGTH");
+        var table = new Table("RESTORABLE FROM", "TO", "LENGTH", "CHECKSUMS");
         List<Map<String, Object>> intervals = new ArrayList<>();
         for (ArchiveIndex.Interval interval : restorable.get()) {
             Instant from = Instant.ofEpochMilli(interval.fromMs());
             Instant to = Instant.ofEpochMilli(interval.untilMs() - 1);
-            table.row(from, to, Words.duration((interval.untilMs() - interval.fromMs()) / 1e3));
+            table.row(
+                    from,
+                    to,
+                    Words.duration((interval.untilMs() - interval.fromMs()) / 1e3),
+                    verified ? "intact" : "not verified");
             intervals.add(Document.map("from", from.toString(), "to", to.toString()));
         }
         var document = new LinkedHashMap<>(result.document());
         document.put("restorable", intervals);
+        document.put("restorableVerified", verified);
         return new Result(
                 result.text()
                         + "\n"

@@ -102,7 +102,8 @@ class ArchiveTest {
                 .doesNotContain("copying", "warning");
 
         assertThat(target.clusterctl(0, "backup", place, "--list", "-o", "json"))
-                .contains("restorable");
+                .contains("restorable")
+                .containsPattern("\"restorableVerified\" ?: false");
         target.clusterctl(0, "restore", place, "--to-time", time);
         assertThat(target.contents()).isEqualTo(before);
         assertThat(target.each("FCALL", "seven", 0)).containsOnly("7");
