@@ -31,7 +31,8 @@ import picocli.CommandLine.Parameters;
         name = "call",
         description = {
             "Run one command on every node, and show each reply.",
-            "On a terminal, it asks before a command that can change data, roles, users or settings.",
+            "It asks before a command that can change data, roles, users or settings.",
+            "In a script, such a command needs --yes, except for CONFIG SET, ACL SETUSER and FUNCTION LOAD.",
             "Nothing is retried or undone. Put -- before the command if an argument begins with a dash."
         },
         footer = {
@@ -73,7 +74,7 @@ final class CallCommand implements Callable<Integer> {
 
     @Option(
             names = {"-y", "--yes"},
-            description = "Do not ask for confirmation. Without a terminal, it never asks.")
+            description = "Do not ask for confirmation.")
     boolean yes;
 
     @Mixin CommonOptions common = new CommonOptions();
@@ -93,8 +94,7 @@ final class CallCommand implements Callable<Integer> {
             request.setRole(primaries ? NodeRole.NODE_ROLE_PRIMARY : NodeRole.NODE_ROLE_REPLICA);
         }
         try (Connection connection = session.connect(common)) {
-            // With --stdin the input has ended, so no answer could be read.
-            if (!dryRun && !yes && !stdin && session.terminal().interactive()) {
+            if (!dryRun && !yes) {
                 approve(connection, request.build());
             }
             List<NodeReply> nodes =
@@ -120,6 +120,11 @@ final class CallCommand implements Callable<Integer> {
     }
 
     private void approve(Connection connection, CallRequest request) {
+        // With --stdin the input has ended, so no answer could be read.
+        boolean asks = session.terminal().interactive() && !stdin;
+        if (!asks && HarmlessCommands.onlyConfigures(words)) {
+            return;
+        }
         CallRequest question =
                 request.toBuilder()
                         .clearWords()
@@ -133,16 +138,18 @@ final class CallCommand implements Callable<Integer> {
                         .anyMatch(node -> HarmlessCommands.contains(words, node.getReply()))) {
             return;
         }
+        if (!asks && nodes.stream().allMatch(node -> HarmlessCommands.isUnknown(node.getReply()))) {
+            return;
+        }
         // The arguments may be passwords.
-        String prompt =
+        String risk =
                 Words.printable(words.getFirst().toUpperCase(Locale.ROOT))
-                        + " may change or delete something, and cannot be undone. Run it on "
-                        + Words.count(nodes.size(), "node")
-                        + "?";
-        if (!session.terminal().confirm(ClusterLabel.of(connection), prompt)) {
+                        + " may change or delete something, and cannot be undone";
+        String prompt = risk + ". Run it on " + Words.count(nodes.size(), "node") + "?";
+        if (!asks || !session.terminal().confirm(ClusterLabel.of(connection), prompt)) {
             throw new CliException(
                     ExitCode.NEEDS_APPROVAL,
-                    "the command was not sent",
+                    asks ? "the command was not sent" : "confirmation is needed: " + risk,
                     "nothing was changed",
                     "the same with --yes");
         }

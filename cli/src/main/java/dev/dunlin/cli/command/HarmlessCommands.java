@@ -8,7 +8,7 @@ import java.util.Set;
 
 /// Tells from a node's command table whether a command can destroy something.
 final class HarmlessCommands {
-    /// The flag `admin` does not tell reading from changing. These commands and subcommands have it, and only read or save.
+    /// The flag `admin` does not tell reading from changing. These commands and subcommands have it, and only read, save or end a pause.
     private static final Set<String> HARMLESS_ADMIN =
             Set.of(
                     "bgrewriteaof",
@@ -33,10 +33,15 @@ final class HarmlessCommands {
                     "log",
                     "replicas",
                     "slaves",
+                    "unpause",
                     "users");
 
     /// SCRIPT FLUSH and the KILL of a script have no flag that says what they do.
     private static final Set<String> DESTRUCTIVE = Set.of("flush", "kill");
+
+    /// The ways to give all nodes a setting, a user or a library.
+    private static final Set<String> CONFIGURING =
+            Set.of("config set", "acl setuser", "function load");
 
     private static final int FLAGS = 2;
     private static final int CATEGORIES = 6;
@@ -62,6 +67,18 @@ final class HarmlessCommands {
                 .map(HarmlessCommands::items)
                 .filter(sub -> sub.size() > CATEGORIES)
                 .anyMatch(sub -> name(sub).equalsIgnoreCase(wanted) && isHarmless(sub));
+    }
+
+    /// {@return whether the command deletes nothing itself, although it is not harmless}
+    static boolean onlyConfigures(List<String> words) {
+        return words.size() > 1
+                && CONFIGURING.contains(
+                        (words.get(0) + " " + words.get(1)).toLowerCase(Locale.ROOT));
+    }
+
+    /// {@return whether this reply to COMMAND INFO says that the node has no such command}
+    static boolean isUnknown(Reply commandInfo) {
+        return items(commandInfo).size() == 1 && items(items(commandInfo).getFirst()).isEmpty();
     }
 
     private static boolean isHarmless(List<Reply> row) {

@@ -137,7 +137,7 @@ class ClusterctlPageTest {
             case DENIED -> "A token, password or access key is wrong, has expired, or is missing a right.";
             case CANCELLED -> "The workflow was cancelled.";
             case UNREACHABLE -> "No control plane answers. A control plane that requires TLS looks the same to a caller that does not use it.";
-            case NEEDS_APPROVAL -> "The plan or preview was shown, but not confirmed. In a script, add `--yes`.";
+            case NEEDS_APPROVAL -> "The plan or preview was shown, but not confirmed. In a script, add `--yes`. That never accepts a loss of acknowledged writes, which needs `--accept-data-loss`.";
             case INTERRUPTED -> "Ctrl-C has ended the command. With a control plane, a workflow that has started continues.";
         };
         // spotless:on

@@ -192,7 +192,7 @@ class BackupConfigurationTest {
     }
 
     @Test
-    void givenATerminal_whenACommandIsCalled_thenOnlyADestructiveOneNeedsAnAnswer()
+    void givenATerminalOrNone_whenACommandIsCalled_thenOnlyADestructiveOneNeedsAnAnswer()
             throws IOException {
         for (String words :
                 List.of("flushall", "CONFIG SET hz 5", "SCRIPT FLUSH", "EVAL return 0", "NOSUCH")) {
@@ -206,6 +206,8 @@ class BackupConfigurationTest {
         assertThat(call("y\n", "FLUSHALL")).isZero();
         assertThat(cluster.contents()).isEmpty();
         assertThat(call("", "--yes FLUSHALL")).isZero();
-        cluster.clusterctl(0, "call", "FLUSHALL");
+        assertThat(cluster.clusterctl(10, "call", "FLUSHALL")).contains("--yes");
+        cluster.clusterctl(0, "call", "CONFIG", "SET", "hz", "10");
+        cluster.clusterctl(1, "call", "NOSUCH");
     }
 }

@@ -432,9 +432,9 @@ abstract class LocalClusterContract {
                     .doesNotContainPattern("[0-9a-f]{64}");
         } finally {
             redisCli("-p", port(added), "DEL", "@account");
-            cluster.ok("call", "ACL", "DELUSER", "app");
+            cluster.ok("call", "--yes", "ACL", "DELUSER", "app");
             cluster.ok("call", "CONFIG", "SET", "notify-keyspace-events", "");
-            cluster.ok("call", "--primaries", "FUNCTION", "FLUSH");
+            cluster.ok("call", "--yes", "--primaries", "FUNCTION", "FLUSH");
         }
         var refused = cluster.cli().run("remove-node", added);
         assertThat(refused.status()).isEqualTo(ExitCode.NEEDS_APPROVAL.status());
@@ -447,8 +447,8 @@ abstract class LocalClusterContract {
     void givenRepliesOfEveryShape_whenACommandIsSentToAllNodes_thenEachIsShownAndErrorsFailIt() {
         String script = "return {1, 'a\\27b', false, {}, {{'deep'}}, {err='E nested'}, '\\255'}";
 
-        var json = cluster.ok("call", "-o", "json", "--primaries", "EVAL", script, "0");
-        var text = cluster.ok("call", "--primaries", "EVAL", script, "0");
+        var json = cluster.ok("call", "--yes", "-o", "json", "--primaries", "EVAL", script, "0");
+        var text = cluster.ok("call", "--yes", "--primaries", "EVAL", script, "0");
         var open = cluster.ok("call", "MULTI");
         var failed = cluster.cli().run("call", "NOSUCH");
 
@@ -466,8 +466,8 @@ abstract class LocalClusterContract {
                 .isTrue();
         assertThat(failed.status()).isEqualTo(ExitCode.FAILED.status());
         assertThat(failed.err()).contains("failed on 6 of 6 nodes");
-        assertThat(cluster.ok("call", "FUNCTION", "FLUSH").out()).contains("READONLY");
-        assertThat(cluster.cli().run("call", "--replicas", "FUNCTION", "FLUSH").status())
+        assertThat(cluster.ok("call", "--yes", "FUNCTION", "FLUSH").out()).contains("READONLY");
+        assertThat(cluster.cli().run("call", "--yes", "--replicas", "FUNCTION", "FLUSH").status())
                 .isEqualTo(ExitCode.FAILED.status());
         assertThat(cluster.ok("call", "--dry-run", "--replicas", "SHUTDOWN").out()).hasLineCount(3);
     }

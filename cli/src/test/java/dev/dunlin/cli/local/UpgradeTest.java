@@ -241,7 +241,7 @@ class UpgradeTest {
                 load.stop();
             }
             cluster.ok("backup", place, "--keep", "1");
-            cluster.ok("call", "--primaries", "FLUSHALL");
+            cluster.ok("call", "--yes", "--primaries", "FLUSHALL");
             cluster.ok("restore", place, "--yes");
             assertThat(cluster.ok("backup", place, "--keep", "1").err()).contains("is held");
             Await.until(
