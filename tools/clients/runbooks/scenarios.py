@@ -350,6 +350,22 @@ def damaged_only_copy(book: Runbook, lossless: bool) -> None:
     cluster.read_back()
 
 
+def edited_only_copy(book: Runbook) -> None:
+    cluster = Cluster("appendfsync always", replicas=0, lossless=False)
+    cluster.write("order")
+    cluster.kill(1)
+    (file,) = cluster[1].dir.glob("appendonlydir/*.incr.aof")
+    file.write_bytes(b"#an operator's note\r\n" + file.read_bytes())
+    cluster[1].start()
+    wait_for("the node exits", lambda: cluster[1].process.poll())
+    book.expect(cluster[1].log(), "check-aof --accept-edit")
+    book.set(DIR=cluster[1].dir)
+    book.paste("accept-edit")
+    cluster.start(1)
+    book.watch("verify")
+    cluster.read_back()
+
+
 # For each name, the page and what is done with it.
 SCENARIOS: dict[str, tuple[str, Callable[[Runbook], None]]] = {
     "node-lost": ("node-lost", partial(node_lost, lossless=False)),
@@ -376,6 +392,7 @@ SCENARIOS: dict[str, tuple[str, Callable[[Runbook], None]]] = {
     "memory-evict": ("memory-full", partial(memory_full, remedy="evict")),
     "damaged-files": ("damaged-files", partial(damaged_files, lossless=False)),
     "damaged-files-lossless": ("damaged-files", partial(damaged_files, lossless=True)),
+    "edited-only-copy": ("damaged-files", edited_only_copy),
     "damaged-only-copy": ("damaged-files", partial(damaged_only_copy, lossless=False)),
     "damaged-only-copy-lossless": ("damaged-files", partial(damaged_only_copy, lossless=True)),
 }

@@ -11,7 +11,7 @@ final class Usage {
                    ./dunlin-node check-config <redis.conf>
                    ./dunlin-node -v or --version
                    ./dunlin-node -h or --help
-                   ./dunlin-node check-aof [--fix|--truncate-to-timestamp TIME] <file.manifest|file.aof>
+                   ./dunlin-node check-aof [--fix|--accept-edit|--truncate-to-timestamp TIME] <file.manifest|file.aof>
 
             An option is a redis.conf directive with two dashes in front. If a directive is repeated, the last value wins:
             the file is read first, then stdin, then the options. redis-cli and every other Redis client can connect.

@@ -6,10 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.cluster.LoadReport;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.NodeProgram;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -102,21 +106,23 @@ class SetAsideCommandTest {
             Files.writeString(increment, edited, ISO_8859_1);
             servers.run("BGREWRITEAOF", "SET gone again");
 
-            servers.clusterctl(
-                    0,
-                    "set-aside",
-                    "merge",
-                    servers.address(),
-                    awaitCopy(servers, "edited"),
-                    "--yes");
+            Path fetched = temp.resolve("fetched");
+            String[] merge = {"set-aside", "merge"};
+            String copy = awaitCopy(servers, "damaged");
+            servers.clusterctl(0, merge, servers.address(), copy, "--to", fetched);
+            String manifest = fetched.resolve("appendonly.aof.manifest").toString();
+            var accept = new ArrayList<>(NodeProgram.command(List.of("-Xmx64m")));
+            accept.addAll(List.of("check-aof", "--accept-edit", manifest));
+            assertThat(
+                            new ProcessBuilder(accept)
+                                    .redirectOutput(Redirect.DISCARD)
+                                    .start()
+                                    .waitFor())
+                    .isZero();
+            servers.clusterctl(0, merge, "--file", manifest, "--yes");
 
             assertThat(servers.run("LRANGE queue 0 -1").strip()).isEqualTo("b");
             assertThat(servers.run("GET gone")).isEqualTo("again");
-
-            Path fetched = temp.resolve("fetched");
-            String[] merge = {"set-aside", "merge"};
-            servers.clusterctl(
-                    0, merge, servers.address(), awaitCopy(servers, "edited"), "--to", fetched);
             assertThat(servers.clusterctl(0, merge, "--file", fetched, "--dry-run"))
                     .contains("an unknown time");
         }

@@ -54,7 +54,6 @@ final class AofLoad {
     private static final int BLOCKS_IN_FLIGHT = 6;
     private static final int BATCH_BYTES_MAX = 256 * 1024;
     private static final int BATCH_STEPS_MAX = 1024;
-    private static final int ZERO_BLOCK_BYTES = 4096;
 
     /// How it ended.
     sealed interface Result {
@@ -278,7 +277,8 @@ final class AofLoad {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             long all = channel.size();
             long offset = startsWithMagic(channel) ? readBase(file, channel, all) : 0;
-            long bytes = last && options.cutsOff() ? withoutZeros(channel, offset, all) : all;
+            long bytes =
+                    last && options.cutsOff() ? AofReader.withoutZeros(channel, offset, all) : all;
             if (bytes < all) {
                 requireSynced(file, bytes);
                 LOG.warn("AOF {} ends in zero bytes, truncating them bytes={}", path, all - bytes);
@@ -402,32 +402,12 @@ final class AofLoad {
         if (track.isShifted()) {
             files.noteEdit();
             LOG.warn(
-                    "the append-only file was edited, so its checksums after the edit are ignored file={}",
+                    "the append-only file was edited, so it is set aside, and loaded without its replication offset file={}",
                     file.name());
         }
         if (reader.isCutOff()) {
             cutOff(file, reader, bytes, last);
         }
-    }
-
-    /// {@return where the zeros begin with which the file ends} After a power loss a file may have its new size, but zeros instead
-    /// of its last bytes. No command ends in a zero.
-    private static long withoutZeros(FileChannel channel, long from, long bytes)
-            throws IOException {
-        ByteBuffer block = ByteBuffer.allocate(ZERO_BLOCK_BYTES);
-        long end = bytes;
-        while (end > from) {
-            long start = Math.max(from, end - ZERO_BLOCK_BYTES);
-            block.clear().limit((int) (end - start));
-            while (block.hasRemaining() && channel.read(block, start + block.position()) > 0) {}
-            for (int i = block.position() - 1; i >= 0; i--) {
-                if (block.get(i) != 0) {
-                    return start + i + 1;
-                }
-            }
-            end = start;
-        }
-        return end;
     }
 
     private @Nullable String run(CommandBlock block, AofFile file) {

@@ -6,7 +6,7 @@ import dev.dunlin.formats.aof.AofManifest;
 import dev.dunlin.formats.aof.AofManifest.AofFile;
 import dev.dunlin.formats.aof.AofReader;
 import dev.dunlin.formats.aof.AofVerifier;
-import dev.dunlin.formats.aof.CommandBlock;
+import dev.dunlin.formats.aof.FileSum;
 import dev.dunlin.formats.aof.ManifestException;
 import dev.dunlin.formats.aof.ManifestText;
 import dev.dunlin.formats.codec.IntegerText;
@@ -16,6 +16,7 @@ import dev.dunlin.formats.rdb.RdbReader;
 import dev.dunlin.formats.rdb.RdbRecord;
 import dev.dunlin.formats.rdb.RdbSource;
 import dev.dunlin.node.persistence.aof.AofDirectory;
+import dev.dunlin.node.persistence.aof.AofEdits;
 import dev.dunlin.node.persistence.aof.IncarnationFile;
 import dev.dunlin.node.persistence.aof.SystemDisk;
 import java.io.BufferedReader;
@@ -35,23 +36,28 @@ import org.jspecify.annotations.Nullable;
 /// output is that of redis-check-aof.
 ///
 /// It takes a manifest with all its files, or a single file of commands, which may begin with an RDB part. It only ever shortens
-/// the last file: with `--fix` after asking, with `--truncate-to-timestamp` at once.
+/// the last file: with `--fix` and `--accept-edit` after asking, with `--truncate-to-timestamp` at once.
 ///
 /// Thread: one, which waits for disk and terminal.
 public final class CheckAof {
     static final String USAGE =
             """
-            Usage: dunlin-node check-aof [--fix|--truncate-to-timestamp $timestamp] <file.manifest|file.aof>
+            Usage: dunlin-node check-aof [--fix|--accept-edit|--truncate-to-timestamp $timestamp] <file.manifest|file.aof>
 
             Checks an append-only file: a manifest with all files it names, or a single file.
             It also verifies the checksums that Dunlin writes.
 
               --fix                         truncates the last file at the first error, after confirmation
+              --accept-edit                 confirms your edit of the files: they get new checksums, even where
+                                            they are damaged; an incomplete end is handled as with --fix
               --truncate-to-timestamp TIME  removes what was written after this Unix time in seconds;
                                             needs a file that was written with aof-timestamp-enabled
 
             Exit status: 0 when the file can be loaded, otherwise 1. Make a copy before you truncate.
             """;
+
+    private static final String IF_EDITED =
+            " If you have edited it on purpose, confirm that with the --accept-edit option.";
 
     /// Ends the tool; its message is printed.
     private static final class GivenUp extends Exception {
@@ -73,12 +79,19 @@ public final class CheckAof {
     private final PrintStream out;
     private final BufferedReader answers;
     private final boolean fix;
+    private final boolean acceptsEdit;
     private final long untilSeconds;
 
     /// One more than the number of command lines in all files so far.
     private long line = 1;
 
-    private CheckAof(PrintStream out, BufferedReader answers, boolean fix, long untilSeconds) {
+    private CheckAof(
+            PrintStream out,
+            BufferedReader answers,
+            boolean fix,
+            boolean acceptsEdit,
+            long untilSeconds) {
+        this.acceptsEdit = acceptsEdit;
         this.out = out;
         this.answers = answers;
         this.fix = fix;
@@ -92,12 +105,15 @@ public final class CheckAof {
     /// @return the exit status
     public static int run(List<String> words, PrintStream out, BufferedReader answers) {
         boolean fix = false;
+        boolean acceptsEdit = false;
         long until = 0;
         String file;
         if (words.size() == 1 && !words.getFirst().startsWith("--")) {
             file = words.getFirst();
-        } else if (words.size() == 2 && words.getFirst().equals("--fix")) {
+        } else if (words.size() == 2
+                && List.of("--fix", "--accept-edit").contains(words.getFirst())) {
             fix = true;
+            acceptsEdit = words.getFirst().equals("--accept-edit");
             file = words.get(1);
         } else if (words.size() == 3 && words.getFirst().equals("--truncate-to-timestamp")) {
             until = IntegerText.parseOr(words.get(1), 0);
@@ -111,7 +127,7 @@ public final class CheckAof {
             return words.equals(List.of("--help")) ? 0 : 1;
         }
         try {
-            new CheckAof(out, answers, fix, until).check(Path.of(file));
+            new CheckAof(out, answers, fix, acceptsEdit, until).check(Path.of(file));
             return 0;
         } catch (GivenUp e) {
             out.println(e.getMessage());
@@ -132,6 +148,9 @@ public final class CheckAof {
         } else {
             out.println("Start checking Old-Style AOF");
             say(checkFile(file, new AofFile(file.toString(), 1), true), file.toString(), "AOF");
+            if (acceptsEdit) {
+                acceptEdit(List.of(file), mismatch(file, null) != null);
+            }
         }
     }
 
@@ -148,7 +167,9 @@ public final class CheckAof {
 
     private void checkAll(Path manifestFile) throws IOException, GivenUp, ManifestException {
         out.println("Start checking Multi Part AOF");
-        AofManifest manifest = ManifestText.parse(Files.readAllBytes(manifestFile));
+        byte[] text = Files.readAllBytes(manifestFile);
+        AofManifest manifest =
+                ManifestText.parse(acceptsEdit ? ManifestText.withoutChecksum(text) : text);
         AofFile base = manifest.base();
         int left = manifest.toLoad().size();
         if (base != null) {
@@ -167,7 +188,53 @@ public final class CheckAof {
                     increment.name(),
                     "INCR AOF");
         }
+        if (acceptsEdit) {
+            boolean edited = isEdited(manifestFile, text);
+            acceptEdit(
+                    manifest.toLoad().stream()
+                            .map(file -> manifestFile.resolveSibling(file.name()))
+                            .toList(),
+                    edited);
+            if (edited) {
+                // In place, so that it keeps its owner when root runs this.
+                Files.write(
+                        manifestFile,
+                        ManifestText.withoutChecksum(text),
+                        StandardOpenOption.TRUNCATE_EXISTING,
+                        StandardOpenOption.DSYNC);
+            }
+        }
         out.println("All AOF files and manifest are valid");
+    }
+
+    private static boolean isEdited(Path manifestFile, byte[] text) throws IOException {
+        try {
+            for (AofFile file : ManifestText.parse(text).toLoad()) {
+                if (mismatch(manifestFile.resolveSibling(file.name()), file.sum()) != null) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (ManifestException _) {
+            // Without its checksum it was valid.
+            return true;
+        }
+    }
+
+    /// The last file is marked in any case, because it has the replication offset of all.
+    private void acceptEdit(List<Path> files, boolean edited) throws IOException {
+        if (!edited) {
+            out.println("No checksum differs, so there is no edit to accept");
+            return;
+        }
+        for (Path file : files) {
+            if (!startsWithMagic(file)
+                    && (file.equals(files.getLast()) || mismatch(file, null) != null)) {
+                leaveInSyncSet(file);
+                AofEdits.confirm(file);
+            }
+        }
+        out.println("The edit is accepted");
     }
 
     private static Path existing(Path manifestFile, AofFile file) throws GivenUp {
@@ -207,14 +274,25 @@ public final class CheckAof {
     private Verdict checkFile(Path path, AofFile file, boolean last) throws IOException, GivenUp {
         String name = file.name();
         long bytes = Files.size(path);
-        AofFormatException mismatch = mismatch(path, file);
+        AofFormatException mismatch = acceptsEdit ? null : mismatch(path, file.sum());
+        if (mismatch != null && file.sum() != null) {
+            throw new GivenUp(
+                    "AOF "
+                            + name
+                            + " is damaged: "
+                            + mismatch.reason()
+                            + ". Restore a backup."
+                            + IF_EDITED);
+        }
         if (bytes == 0) {
             return Verdict.EMPTY;
         }
         Extent extent;
+        long written;
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             long from = startsWithMagic(path) ? checkRdb(channel, name) : 0;
-            extent = measure(channel, bytes, from);
+            written = last ? AofReader.withoutZeros(channel, from, bytes) : bytes;
+            extent = measure(channel, written, from);
             if (mismatch != null
                     && (extent.timestampAt < 0 || mismatch.offset() < extent.timestampAt)) {
                 extent =
@@ -232,7 +310,13 @@ public final class CheckAof {
         if (extent.problem != null) {
             out.println(extent.problem);
         }
-        long behind = bytes - extent.bytes;
+        if (written < bytes) {
+            out.println(
+                    at(
+                            written,
+                            "The file ends in zeros, as after a power loss; a node cuts them off"));
+        }
+        long behind = (fix ? bytes : written) - extent.bytes;
         if (behind == 0 && untilSeconds > 0) {
             out.println("Truncate nothing in AOF " + name + " to timestamp " + untilSeconds);
             return Verdict.OK;
@@ -245,28 +329,23 @@ public final class CheckAof {
         }
         if (!fix) {
             throw new GivenUp(
-                    "AOF " + name + " is not valid. Use the --fix option to try fixing it.");
+                    "AOF "
+                            + name
+                            + " is not valid. Use the --fix option to try fixing it."
+                            + (mismatch == null ? "" : IF_EDITED));
         }
         takeAway(path, name, bytes, extent.bytes, last);
         return Verdict.TRUNCATED;
     }
 
     /// {@return where the file differs from its checksum lines, or null}
-    private static @Nullable AofFormatException mismatch(Path path, AofFile file)
-            throws IOException, GivenUp {
+    private static @Nullable AofFormatException mismatch(Path path, @Nullable FileSum expected)
+            throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            AofVerifier.verify(channel, file.sum());
+            AofVerifier.verify(channel, expected);
             return null;
         } catch (AofFormatException e) {
-            if (file.sum() == null) {
-                return e;
-            }
-            throw new GivenUp(
-                    "AOF "
-                            + file.name()
-                            + " is damaged: "
-                            + e.reason()
-                            + ". Restore a backup. To use it as it is, delete the first line of the manifest.");
+            return e;
         }
     }
 
@@ -285,9 +364,7 @@ public final class CheckAof {
                         });
         String problem = null;
         try {
-            for (CommandBlock block = reader.next(); block != null; block = reader.next()) {
-                block.release();
-            }
+            reader.skipAll();
             if (reader.endsInTransaction()) {
                 problem = at(bytes, "Reached EOF before reading EXEC for MULTI");
             } else if (reader.isCutOff()) {
@@ -295,8 +372,6 @@ public final class CheckAof {
             }
         } catch (AofFormatException e) {
             problem = at(e.offset(), "format error: " + e.reason());
-        } finally {
-            reader.drop();
         }
         return new Extent(reader.validBytes(), problem, tooLateAt[0]);
     }
@@ -389,11 +464,15 @@ public final class CheckAof {
         truncate(path, to);
     }
 
-    private static void truncate(Path path, long bytes) throws IOException {
-        // The files may lose acknowledged writes, so the node must leave its in-sync set.
+    /// The files may lose acknowledged writes, so the node must leave its in-sync set.
+    private static void leaveInSyncSet(Path path) throws IOException {
         AofDirectory directory = AofDirectory.ofFile(new SystemDisk(), path);
         directory.adoptMarks();
         new IncarnationFile(directory).delete();
+    }
+
+    private static void truncate(Path path, long bytes) throws IOException {
+        leaveInSyncSet(path);
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
             channel.truncate(bytes);
             channel.force(true);

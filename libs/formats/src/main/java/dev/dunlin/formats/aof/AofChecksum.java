@@ -51,10 +51,21 @@ public final class AofChecksum {
 
     /// Fills `line` with the line for all bytes so far, and adds that line to the checksum.
     public void nextLine(byte[] line) {
-        System.arraycopy(BLANK, 0, line, 0, LINE_BYTES);
-        putNumber(line, POSITION_AT, bytes);
-        putNumber(line, CRC_AT, crc.getValue());
+        fill(line, bytes, crc.getValue());
         update(line, 0, LINE_BYTES);
+    }
+
+    /// {@return the line for a file with this size and checksum}
+    public static String lineAfter(FileSum sum) {
+        byte[] line = new byte[LINE_BYTES];
+        fill(line, sum.bytes(), sum.crc32c());
+        return new String(line, ISO_8859_1);
+    }
+
+    private static void fill(byte[] line, long position, long crc) {
+        System.arraycopy(BLANK, 0, line, 0, LINE_BYTES);
+        putNumber(line, POSITION_AT, position);
+        putNumber(line, CRC_AT, crc);
     }
 
     private static void putNumber(byte[] line, int at, long number) {

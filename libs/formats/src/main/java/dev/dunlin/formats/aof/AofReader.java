@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.ReadableByteChannel;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,7 @@ public final class AofReader {
 
     private static final int NUMBER_LINE_BYTES_MAX = 24;
     private static final int INCOMPLETE = -1;
+    private static final int ZERO_BLOCK_BYTES = 4096;
 
     /// Receives the annotations.
     @FunctionalInterface
@@ -121,7 +123,11 @@ public final class AofReader {
     public static AofReader splittingTransactions(
             FileChannel file, long offset, long fileBytes, Annotations annotations) {
         return splittingTransactions(
-                from -> new FileCursor(file, from), offset, fileBytes, annotations, BLOCK_BYTES);
+                from -> new FileCursor(file, from, fileBytes),
+                offset,
+                fileBytes,
+                annotations,
+                BLOCK_BYTES);
     }
 
     static AofReader splittingTransactions(
@@ -129,6 +135,25 @@ public final class AofReader {
         var reader = new AofReader(file.from(offset), offset, fileBytes, annotations, blockBytes);
         reader.again = file;
         return reader;
+    }
+
+    /// {@return where the zeros begin with which the file ends} After a power loss a file may have its new size, but zeros instead
+    /// of its last bytes. No command ends in a zero.
+    public static long withoutZeros(FileChannel channel, long from, long bytes) throws IOException {
+        ByteBuffer block = ByteBuffer.allocate(ZERO_BLOCK_BYTES);
+        long end = bytes;
+        while (end > from) {
+            long start = Math.max(from, end - ZERO_BLOCK_BYTES);
+            block.clear().limit((int) (end - start));
+            while (block.hasRemaining() && channel.read(block, start + block.position()) > 0) {}
+            for (int i = block.position() - 1; i >= 0; i--) {
+                if (block.get(i) != 0) {
+                    return start + i + 1;
+                }
+            }
+            end = start;
+        }
+        return end;
     }
 
     /// {@return up to where the file is complete: the end of the last command that is not in an open transaction}
@@ -185,6 +210,19 @@ public final class AofReader {
             return null;
         }
         return block;
+    }
+
+    /// Reads to the end, for the annotations and for [#validBytes], and keeps no command.
+    ///
+    /// @throws AofFormatException when the file is damaged
+    public void skipAll() throws IOException {
+        try {
+            for (CommandBlock block = next(); block != null; block = next()) {
+                block.release();
+            }
+        } finally {
+            drop();
+        }
     }
 
     /// Releases the bytes that were read ahead.

@@ -15,9 +15,11 @@ import org.jspecify.annotations.Nullable;
 /// Compares one file of an append-only file with its checksum lines ([AofChecksum]), and with the size and checksum in the manifest.
 ///
 /// It finds the lines without parsing commands, so a damaged length cannot hide them. A value may contain bytes that look like such a
-/// line. So a line that does not match counts as damage only if no later line matches. Bytes after the last line are not verified.
+/// line. So a line that does not match counts as damage only if no later line matches. The same holds for a line that is not
+/// at its position, because bytes were added or removed, if the commands around it show that it is no part of a value. Bytes after the last
+/// line are not verified.
 ///
-/// Thread: one at a time, which may wait for the disk. Memory: one block.
+/// Thread: one at a time, which may wait for the disk. Memory: one block, or one command.
 public final class AofVerifier {
     public static final int BLOCK_BYTES = 256 << 10;
 
@@ -143,11 +145,39 @@ public final class AofVerifier {
         }
     }
 
-    private void finish() throws AofFormatException {
+    private void finish() throws IOException {
         if (expected != null) {
             throw endsEarly(fileBytes, expected.bytes());
         }
+        if (mismatchAt == NONE && lastLineEnd > intactBytes) {
+            findMovedLine();
+        }
         requireMatch();
+    }
+
+    private void findMovedLine() throws IOException {
+        var reader =
+                AofReader.splittingTransactions(
+                        file,
+                        intactBytes,
+                        fileBytes,
+                        (offset, text) -> {
+                            if (mismatchAt == NONE && AofChecksum.isLine(text)) {
+                                mismatchAt = offset + text.length() + 1;
+                            }
+                            return mismatchAt == NONE;
+                        });
+        try {
+            reader.skipAll();
+        } catch (AofFormatException _) {
+            // This is an RDB file, which has no lines, or damage that reading the commands reports.
+            return;
+        }
+        // A value that has lost bytes swallows the lines after it, and looks like an interrupted
+        // write. But such a write does not end with a line.
+        if (reader.isCutOff() && lastLineEnd == fileBytes) {
+            mismatchAt = fileBytes;
+        }
     }
 
     private void requireMatch() throws AofFormatException {

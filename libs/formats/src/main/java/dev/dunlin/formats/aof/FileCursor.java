@@ -11,16 +11,24 @@ import java.nio.channels.ReadableByteChannel;
 /// Thread: one reader.
 final class FileCursor implements ReadableByteChannel {
     private final FileChannel file;
+    private final long end;
     private long position;
 
-    FileCursor(FileChannel file, long position) {
+    /// @param end where to stop, even if the file is longer
+    FileCursor(FileChannel file, long position, long end) {
+        this.end = end;
         this.file = file;
         this.position = position;
     }
 
     @Override
     public int read(ByteBuffer target) throws IOException {
-        int count = file.read(target, position);
+        if (position >= end) {
+            return -1;
+        }
+        int wanted = (int) Math.min(target.remaining(), end - position);
+        int count = file.read(target.slice(target.position(), wanted), position);
+        target.position(target.position() + Math.max(0, count));
         position += Math.max(0, count);
         return count;
     }

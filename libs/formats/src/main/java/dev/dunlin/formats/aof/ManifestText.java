@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// The manifest as text, a line for each file: `file appendonly.aof.1.incr.aof seq 1 type i`.
 ///
 /// A file that is not written any more has its [FileSum] in two more fields: `bytes 1024 crc32c 1a2b3c4d`. Such a manifest begins with
-/// `# checksum <crc32c of the other lines>`. Redis ignores all three. Without that line the two fields do not count, so a person who edits
-/// the files deletes it. The fields `redis-start` and `redis-end` count in any case.
+/// `# checksum <crc32c of the other lines>`. Redis ignores all three. Without that line the two fields do not count, so confirming an edit
+/// deletes it. The fields `redis-start` and `redis-end` count in any case.
 ///
 /// Reading is as strict as in Redis, except for a NUL in a name and a sequence number that overflows.
 /// If only one of the two accepted a manifest, its owner could not switch to the other.
@@ -37,6 +37,14 @@ public final class ManifestText {
     /// {@return whether another server has written a manifest} Redis rewrites it when it stops, without our fields.
     public static boolean isForeign(byte[] bytes) {
         return !new String(bytes, ISO_8859_1).contains(" crc32c ");
+    }
+
+    /// {@return the manifest without its checksum line} A node then records the sizes and checksums that the files have.
+    public static byte[] withoutChecksum(byte[] bytes) {
+        String text = new String(bytes, ISO_8859_1);
+        return text.startsWith(CHECKSUM)
+                ? text.substring(text.indexOf('\n') + 1).getBytes(ISO_8859_1)
+                : bytes;
     }
 
     /// {@return the bytes of the file}
@@ -114,7 +122,7 @@ public final class ManifestText {
                 throw new ManifestException(
                         0,
                         "",
-                        "The AOF manifest does not match its checksum; if you have edited it, delete its first line");
+                        "The AOF manifest does not match its checksum; if you have edited it, confirm that with dunlin-node check-aof --accept-edit");
             }
             int at = 0;
             while (at < text.length()) {

@@ -11,6 +11,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,6 +110,37 @@ class AofVerifierTest {
         line();
 
         assertThat(verify(file.toByteArray(), null)).isEqualTo(checksum.sum());
+    }
+
+    @Test
+    void givenBytesThatWereAddedOrRemoved_whenVerified_thenTheirBatchIsNamed() throws Exception {
+        batch("first");
+        long second = file.size();
+        String value = "v".repeat(200);
+        batch(value);
+        batch("last");
+        String text = file.toString(ISO_8859_1);
+        String command = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$200\r\n" + value + "\r\n";
+        for (String instead : List.of("", command + command, command.replace(value, "v"))) {
+            byte[] content = text.replace(command, instead).getBytes(ISO_8859_1);
+
+            assertThatThrownBy(() -> verify(content, null))
+                    .isInstanceOfSatisfying(
+                            AofFormatException.class,
+                            e -> assertThat(e.offset()).isEqualTo(second));
+        }
+    }
+
+    /// Redis writes no lines, and an interrupted write has none either.
+    @Test
+    void givenAValueWithALineOfAnotherFile_whenNoLineFollows_thenItIsData() throws Exception {
+        batch("first");
+        text("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$28\r\n\r\n#SUM:00000009:e3069283\r\nab\r\n");
+        for (int missing = 0; missing < 4; missing++) {
+            byte[] content = Arrays.copyOf(file.toByteArray(), file.size() - missing);
+
+            assertThat(verify(content, null)).isEqualTo(FileSum.of(content));
+        }
     }
 
     @Test

@@ -254,7 +254,7 @@ public final class AofFiles {
         keepIfDue();
     }
 
-    /// The load has found an edit. The files are set aside when they are opened, because a full sync may replace them at any time.
+    /// The load has found a confirmed edit. The files are set aside when they are opened, because a full sync may replace them at any time.
     public void noteEdit() {
         reasonToKeep = FileKeeper.EDITED;
     }
@@ -267,7 +267,8 @@ public final class AofFiles {
                 && last != null
                 && disk.exists(path(last))
                 && size(last) != written.bytes()) {
-            noteEdit();
+            // Nobody has confirmed this edit.
+            reasonToKeep = FileKeeper.DAMAGED;
         }
         keepIfDue();
     }

@@ -14,7 +14,7 @@ public interface FileKeeper {
     /// The reason for files that are not as they were written.
     String DAMAGED = SetAsideCopy.DAMAGED;
 
-    /// The reason for files to which somebody has added bytes, or from which some were removed.
+    /// The reason for files that an operator has edited, and confirmed.
     String EDITED = "edited";
 
     /// The reason for files that the node has started without.

@@ -16,6 +16,9 @@ import java.util.regex.Pattern;
 record HistoryMark(ReplicationId id, long offset, long position) {
     static final String PREFIX = "#REPL:";
 
+    /// Ends a file whose edit was confirmed. It never stands at its position, so every release takes that file for edited.
+    static final HistoryMark EDITED = new HistoryMark(ReplicationId.NONE, 0, 0);
+
     private static final Pattern FORM =
             Pattern.compile(PREFIX + "([0-9a-f]{40}):(\\d{1,18}):(\\d{1,18})");
 

@@ -88,7 +88,7 @@ public final class HistoryTrack {
         return logEnd;
     }
 
-    /// {@return whether bytes were added to the current file or removed from it, so that its later checksum lines do not count}
+    /// {@return whether bytes were added to the current file or removed from it, and no node has continued it since}
     public boolean isShifted() {
         return shifted;
     }

@@ -74,18 +74,20 @@ public final class LoadChecksums {
                                 + " is damaged: "
                                 + e.getMessage()
                                 + ". "
-                                + (expected == null ? fixAdvice() : editAdvice()));
+                                + advice(expected == null));
             }
         }
     }
 
-    private String fixAdvice() {
-        return "Restore a backup. To load only the writes before the damage, make a copy and run dunlin-node check-aof --fix "
-                + files.manifestPath();
-    }
-
-    private String editAdvice() {
-        return "Restore a backup. If you have changed this file on purpose, delete the first line of "
+    /// @param continued whether the file is the last increment, which can be cut off
+    private String advice(boolean continued) {
+        String fix =
+                " Or make a copy, and run dunlin-node check-aof --fix "
+                        + files.manifestPath()
+                        + " to load only the writes before the damage.";
+        return "Restore a backup."
+                + (continued ? fix : "")
+                + " If you have edited the file on purpose, confirm that with dunlin-node check-aof --accept-edit "
                 + files.manifestPath();
     }
 

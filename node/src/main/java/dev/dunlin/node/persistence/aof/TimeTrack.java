@@ -9,7 +9,7 @@ import dev.dunlin.node.replication.StoredTime;
 ///
 /// Thread: the one that reads the files.
 public final class TimeTrack {
-    private static final String PREFIX = "#TIME:";
+    static final String PREFIX = "#TIME:";
 
     private StoredTime time = StoredTime.UNKNOWN;
 

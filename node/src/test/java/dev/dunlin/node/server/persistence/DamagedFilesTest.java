@@ -23,6 +23,7 @@ import java.io.PrintStream;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -109,20 +110,51 @@ class DamagedFilesTest {
                 new BufferedReader(new StringReader("y\n")));
     }
 
-    @Test
-    void givenABaseOfCommandsThatWasChanged_whenStarted_thenItLoadsOnlyWithoutTheChecksumLine()
-            throws Exception {
+    @ParameterizedTest
+    @CsvSource({"1.incr.aof, 1", "2.base.aof, 2"})
+    void givenAnEditedFile_whenStarted_thenItLoadsOnlyAfterTheEditIsConfirmed(
+            String name, int increment) throws Exception {
         try (Node node = start("aof-use-rdb-preamble", "no")) {
             fill(node);
-            rewrite(node);
+            if (name.contains("base")) {
+                rewrite(node);
+            }
         }
-        replace(dir.resolve("appendonlydir/appendonly.aof.2.base.aof"), "after", "later");
-        assertThatThrownBy(this::start).hasMessageContaining("delete the first line of");
-
         Path manifest = dir.resolve("appendonlydir/appendonly.aof.manifest");
-        List<String> lines = Files.readAllLines(manifest);
-        Files.write(manifest, lines.subList(1, lines.size()));
-        assertThat(ask(start(), "GET", "later")).isEqualTo("$1");
+        Path file = manifest.resolveSibling("appendonly.aof." + name);
+        replace(file, "$6\r\nbefore", "$7\r\nearlier");
+        Map<Path, byte[]> before = FileDamage.contents(dir);
+        assertThatThrownBy(this::start).hasMessageContaining("check-aof --accept-edit " + manifest);
+        assertThat(checkAof(manifest.toString())).isOne();
+        assertUnchanged(before);
+
+        assertThat(checkAof("--accept-edit", manifest.toString())).isZero();
+        assertThat(checkAof(manifest.toString())).isZero();
+        try (Node node = start()) {
+            assertThat(ask(node, "MGET", "before", "earlier", "after")).isEqualTo("[$-1 $1 $1]");
+            assertThat(KeptCopies.await(node, dir, "edited")).isNotEmptyDirectory();
+            ask(node, "SET", "next", "1");
+        }
+        assertThat(ask(start(), "DBSIZE")).isEqualTo(":4");
+        open.getLast().close();
+
+        // The confirmation does not cover later changes.
+        replace(
+                manifest.resolveSibling("appendonly.aof." + increment + ".incr.aof"),
+                "$4\r\nnext",
+                "$2\r\nno");
+        assertThatThrownBy(this::start).hasMessageContaining("checksum mismatch");
+    }
+
+    @Test
+    void givenAFileThatEndsInZeros_whenChecked_thenItCanBeLoaded() throws Exception {
+        try (Node node = start()) {
+            fill(node);
+        }
+        Files.write(dir.resolve(INCREMENT), new byte[5000], StandardOpenOption.APPEND);
+
+        assertThat(checkAof(dir.resolve(INCREMENT).toString())).isZero();
+        assertThat(ask(start(), "DBSIZE")).isEqualTo(":3");
     }
 
     /// One bit makes an increment history, which is deleted at startup.
