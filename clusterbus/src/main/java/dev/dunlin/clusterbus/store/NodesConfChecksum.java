@@ -15,14 +15,18 @@ import java.util.zip.CRC32C;
 /// Thread: stateless.
 final class NodesConfChecksum {
     private static final String NAME = " checksum ";
-    private static final Pattern VALUE = Pattern.compile("(\\d{1,9})-([0-9a-f]{8})\n+");
+    private static final Pattern VALUE = Pattern.compile("\\d{1,9}-([0-9a-f]{8})\n+");
+
+    /// What is left of a checksum after a torn write or other damage.
+    private static final Pattern REMAINS =
+            Pattern.compile(NAME + "|(checksum.| )\\d{1,9}-[0-9a-f]{8}\n|\\x00", Pattern.DOTALL);
 
     /// What a file can start with after a power cut: nothing, zeros, or a part of a node id.
     private static final Pattern BEGINNING = Pattern.compile("[0-9a-f]{0,40}([\\x00 ]|$)");
 
     enum Verdict {
         INTACT,
-        /// The file has no checksum, or it has another length than was written. A disk does not insert or remove bytes, so that is an edit.
+        /// The file has no checksum, as after an edit, or when another server has written it.
         UNCHECKED,
         /// The file has no last line with the epochs.
         CUT_OFF,
@@ -49,12 +53,9 @@ final class NodesConfChecksum {
             if (isCutOff(text)) {
                 return Verdict.CUT_OFF;
             }
-            return text.indexOf(0) >= 0 ? Verdict.DAMAGED : Verdict.UNCHECKED;
+            return REMAINS.matcher(text).find() ? Verdict.DAMAGED : Verdict.UNCHECKED;
         }
-        if (value.group(2).equals(crc(content, covered))) {
-            return Verdict.INTACT;
-        }
-        return Integer.parseInt(value.group(1)) == covered ? Verdict.DAMAGED : Verdict.UNCHECKED;
+        return value.group(1).equals(crc(content, covered)) ? Verdict.INTACT : Verdict.DAMAGED;
     }
 
     private static boolean isCutOff(String text) {

@@ -33,6 +33,9 @@ import org.slf4j.LoggerFactory;
 /// overwritten and forced, and then the copy. So a power cut damages at most one of them, and the other has
 /// the last synced state or the new one.
 ///
+/// A complete file without a checksum may be an edit or the work of Redis, so that the copy is stale. It may also be a torn write that has
+/// lost a vote. If it differs from an intact copy, the operator has to choose.
+///
 /// The lock is on a separate file (`nodes.conf.lock`), because a lock on nodes.conf itself would be
 /// lost when that is replaced.
 ///
@@ -135,26 +138,46 @@ public final class NodesConfFile implements AutoCloseable {
     ///
     /// @throws NodesConfException if its text would keep a node from starting
     public static void checkText(Path file, boolean tls) throws IOException, NodesConfException {
-        try {
-            byte[] content = read(file);
-            if (content.length > 0) {
-                parse(file, content, tls);
-            }
-        } catch (NoSuchFileException _) {
-            // A new node.
-        } catch (NodesConfException broken) {
-            Path copy = sibling(file, ".synced");
-            if (!Files.exists(copy) || NodesConfChecksum.verify(read(copy)) != Verdict.INTACT) {
-                throw broken;
-            }
+        byte[] content = readIfThere(file);
+        byte[] copy = readIfThere(sibling(file, ".synced"));
+        if (NodesConfChecksum.verify(copy) == Verdict.INTACT) {
+            requireNoConflict(file, content, copy, tls);
+        } else if (content.length > 0) {
+            parse(file, content, tls);
         }
+    }
+
+    /// @param copy intact
+    private static void requireNoConflict(Path file, byte[] content, byte[] copy, boolean tls)
+            throws NodesConfException {
+        if (NodesConfChecksum.verify(content) != Verdict.UNCHECKED) {
+            return;
+        }
+        Path synced = sibling(file, ".synced");
+        PersistedState ofCopy = parse(synced, copy, tls);
+        String problem = "";
+        try {
+            if (NodesConf.read(new String(content, UTF_8), tls).equals(ofCopy)) {
+                return;
+            }
+        } catch (NodesConfException broken) {
+            problem = " (" + broken.getMessage() + ")";
+        }
+        throw new NodesConfException(
+                ("%1$s has no checksum, and differs from its synced copy%3$s. Both are left unchanged."
+                                + " If you have edited it, or another server has used it since, run `rm %2$s`."
+                                + " Otherwise it is damaged, so run `cp %2$s %1$s`")
+                        .formatted(file, synced, problem));
     }
 
     private @Nullable PersistedState loadFile() throws IOException, NodesConfException {
         byte[] content = read(file);
         Verdict verdict = NodesConfChecksum.verify(content);
-        byte[] copy = Files.exists(synced) ? read(synced) : new byte[0];
+        byte[] copy = readIfThere(synced);
         Verdict ofCopy = NodesConfChecksum.verify(copy);
+        if (ofCopy == Verdict.INTACT) {
+            requireNoConflict(file, content, copy, tls);
+        }
         if (verdict == Verdict.CUT_OFF && ofCopy == Verdict.UNCHECKED) {
             // The copy of an earlier release is current only if the file was not synced.
             return instead(copy, "it is incomplete");
@@ -187,7 +210,7 @@ public final class NodesConfFile implements AutoCloseable {
     /// As in Redis, deleting the file makes a new node. But a node of a lossless cluster keeps its id while the copy exists, because other
     /// nodes depend on it as a member or keeper.
     private @Nullable PersistedState loadWithoutFile() throws IOException, NodesConfException {
-        byte[] copy = Files.exists(synced) ? read(synced) : new byte[0];
+        byte[] copy = readIfThere(synced);
         if (NodesConfChecksum.verify(copy) == Verdict.INTACT
                 && parse(synced, copy, tls).records().stream()
                         .anyMatch(kept -> kept.activeRecord() != null)) {
@@ -200,6 +223,14 @@ public final class NodesConfFile implements AutoCloseable {
     private PersistedState instead(byte[] copy, String why) throws NodesConfException {
         LOG.warn("cannot use nodes.conf, using its synced copy file={} reason=\"{}\"", synced, why);
         return parse(synced, copy, tls);
+    }
+
+    private static byte[] readIfThere(Path from) throws IOException, NodesConfException {
+        try {
+            return read(from);
+        } catch (NoSuchFileException _) {
+            return new byte[0];
+        }
     }
 
     private static byte[] read(Path from) throws IOException, NodesConfException {

@@ -298,14 +298,89 @@ class NodesConfFileTest {
     }
 
     @Test
-    void givenAFileThatWasEdited_whenLoaded_thenTheEditCounts() throws Exception {
+    void givenAnEditThatLeavesTheChecksum_whenLoaded_thenItIsKeptAsDamaged() throws Exception {
         try (var file = NodesConfFile.open(path(), false)) {
             file.save(state(1), true);
-            Files.writeString(
-                    path(), Files.readString(path()).replace("currentEpoch 1", "currentEpoch 10"));
+            String edited = Files.readString(path()).replace("currentEpoch 1", "currentEpoch 10");
+            Files.writeString(path(), edited);
 
-            assertThat(file.load()).isEqualTo(state(10));
+            assertThat(file.load()).isEqualTo(state(1));
+            assertThat(directory.resolve("nodes.conf.damaged")).hasContent(edited);
         }
+    }
+
+    /// As after an edit, or after a time on Redis, whose format may be unknown.
+    @ParameterizedTest
+    @CsvSource({"myself, true", "myself, false", "nonsense, false"})
+    void givenAFileWithoutChecksum_whenItDiffersFromTheCopy_thenTheOperatorChooses(
+            String flag, boolean keepsFile) throws Exception {
+        try (var file = NodesConfFile.open(path(), false)) {
+            file.save(state(1), true);
+            byte[] synced = Files.readAllBytes(copy());
+            Files.writeString(path(), NodesConf.write(state(1), false));
+            assertThat(file.load()).isEqualTo(state(1));
+
+            String other = NodesConf.write(state(10), false).replace("myself", flag);
+            Files.writeString(path(), other);
+            assertThatThrownBy(file::load)
+                    .hasMessageContainingAll("rm " + copy(), "cp " + copy() + " " + path());
+            assertThatThrownBy(() -> NodesConfFile.checkText(path(), false))
+                    .hasMessageContaining("rm " + copy());
+            assertThat(path()).hasContent(other);
+            assertThat(copy()).hasBinaryContent(synced);
+
+            if (keepsFile) {
+                Files.delete(copy());
+            } else {
+                Files.write(path(), synced);
+            }
+            assertThat(file.load()).isEqualTo(state(keepsFile ? 10 : 1));
+        }
+    }
+
+    /// The slots move the last line across the border of two sectors, by another distance in each content.
+    @Test
+    void givenContentsOfOtherLengths_whenTheirSectorsAreMixed_thenNoVoteIsForgotten()
+            throws Exception {
+        var disk = new FailingDisk();
+        disk.forces = false;
+        try (var file = NodesConfFile.open(path(), false, disk)) {
+            for (int slots = 0; slots < 12; slots += Repetition.of(3, 1)) {
+                PersistedState old = voted(1234, 4);
+                PersistedState next = voted(1235, slots);
+                byte[] before = NodesConfChecksum.add(NodesConf.write(old, false));
+                byte[] after = NodesConfChecksum.add(NodesConf.write(next, false));
+                for (byte[] torn : lastLineMixtures(before, after)) {
+                    Files.write(path(), torn);
+                    Files.write(copy(), before);
+                    try {
+                        assertThat(file.load()).isIn(old, next);
+                    } catch (NodesConfException refused) {
+                        assertThat(refused).hasMessageContaining("cp " + copy());
+                        assertThat(copy()).hasBinaryContent(before);
+                    }
+                }
+            }
+        }
+    }
+
+    private static List<byte[]> lastLineMixtures(byte[] one, byte[] other) {
+        var all = new ArrayList<byte[]>();
+        for (int length : List.of(one.length, other.length)) {
+            for (int border = length - 70; border < length; border++) {
+                all.add(mixture(one, other, border, length));
+                all.add(mixture(other, one, border, length));
+            }
+        }
+        return all;
+    }
+
+    private static PersistedState voted(long epoch, int slotCount) {
+        var slots = SlotSet.builder();
+        for (int i = 0; i < slotCount; i++) {
+            slots.add(2 * i);
+        }
+        return new PersistedState(epoch, epoch, state(0, slots.build()).nodes(), List.of());
     }
 
     @Test

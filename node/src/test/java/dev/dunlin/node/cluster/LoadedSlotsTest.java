@@ -71,7 +71,11 @@ class LoadedSlotsTest {
     void givenKeysOfSlotsThatAnotherOwns_whenStarted_thenTheyAreDeleted() throws Exception {
         try (var server = withData(Kind.DUNLIN)) {
             Path file = server.home().resolve("nodes.conf");
-            String mine = Files.readString(file).replace(" connected 0-16383", " connected");
+            String mine =
+                    Files.readString(file)
+                            .replace(" connected 0-16383", " connected")
+                            .replaceAll(" checksum .*", "");
+            Files.delete(server.home().resolve("nodes.conf.synced"));
             Files.writeString(
                     file, OTHER + " 127.0.0.1:1@10001 master - 0 0 9 connected 0-16383\n" + mine);
             server.start();
