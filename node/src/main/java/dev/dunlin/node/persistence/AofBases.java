@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /// Creates the base files of the append-only file from snapshots of the node.
 ///
 /// With `aof-use-rdb-preamble no` a base consists of commands. They are generated from the finished RDB file in the background,
-/// so the loop has the same work in both cases.
+/// so the loop has the same work in both cases. If commands would lose data, the RDB file becomes the base.
 ///
 /// Thread: owned by the node's loop.
 public final class AofBases {
@@ -153,23 +153,22 @@ public final class AofBases {
             String annotation,
             boolean empty,
             Consumer<Result> onEnd) {
-        Path base = text == null ? rdb : text;
         try {
             background.execute(() -> {
                 Result result;
+                Path base = rdb;
                 try {
-                    if (text != null) {
-                        BaseText.convert(rdb, text, keyspace.databases(), annotation);
-                    }
+                    boolean converted = text != null && convert(rdb, text, annotation);
+                    base = text != null && converted ? text : rdb;
                     result =
                             new Result.Made(
-                                    new NewBase(base, text == null, empty, NewBase.sumOf(base)));
+                                    new NewBase(base, !converted, empty, NewBase.sumOf(base)));
                 } catch (IOException e) {
                     result = new Result.Failed(String.valueOf(e.getMessage()));
                     delete(base);
                 }
                 if (text != null) {
-                    delete(rdb);
+                    delete(base.equals(text) ? rdb : text);
                 }
                 Result end = result;
                 loop.offer(() -> onEnd.accept(end));
@@ -177,6 +176,15 @@ public final class AofBases {
         } catch (RejectedExecutionException stopping) {
             LOG.debug("the node is stopping", stopping);
         }
+    }
+
+    private boolean convert(Path rdb, Path text, String annotation) throws IOException {
+        boolean exact = BaseText.convert(rdb, text, keyspace.databases(), annotation);
+        if (!exact) {
+            LOG.warn(
+                    "the new base is an RDB file despite aof-use-rdb-preamble no, because commands could lose pending entries or idempotent ids of a large stream");
+        }
+        return exact;
     }
 
     /// Deletes the file of a result that is not needed any more.

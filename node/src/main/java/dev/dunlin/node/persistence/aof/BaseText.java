@@ -30,8 +30,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Converts an RDB file into commands that create the same data, as in the append-only files of Redis 6 and older: `SET`,
 /// `RPUSH`, `SADD`, `ZADD`, `HMSET`, `XADD`... with up to 64 items each, and `PEXPIREAT` after each key that expires.
@@ -39,7 +37,6 @@ import org.slf4j.LoggerFactory;
 /// Thread: one that may wait for the disk. Memory: one command, one payload, and the pending
 /// deliveries of one group of a stream.
 public final class BaseText {
-    private static final Logger LOG = LoggerFactory.getLogger(BaseText.class);
     private static final int BUFFER_BYTES = 256 << 10;
 
     /// The longest stream that is written with RESTORE too. Its payload is in the Java heap.
@@ -52,7 +49,7 @@ public final class BaseText {
     private final Path rdb;
     private final OutputStream out;
     private final ValueCommands commands = new ValueCommands(this::append);
-    private long inexactStreams;
+    private boolean exact = true;
 
     private BaseText(Path rdb, OutputStream out) {
         this.rdb = rdb;
@@ -62,7 +59,8 @@ public final class BaseText {
     /// Writes the commands to `text`, and makes the file durable.
     ///
     /// @param annotation the first line with its end, or empty
-    public static void convert(Path rdb, Path text, int databases, String annotation)
+    /// @return false if commands cannot create a large stream exactly; `text` is incomplete then
+    public static boolean convert(Path rdb, Path text, int databases, String annotation)
             throws IOException {
         try (InputStream input = Files.newInputStream(rdb);
                 FileChannel file = DataFiles.open(text, StandardOpenOption.TRUNCATE_EXISTING)) {
@@ -71,35 +69,32 @@ public final class BaseText {
             var limits = new RdbLimits(RdbLimits.STRING_BYTES_MAX, databases, true, true);
             try (var reader = new RdbReader(RdbSource.of(input, Files.size(rdb)), limits)) {
                 reader.keepPayloads(PAYLOAD_BYTES_MAX);
-                var base = new BaseText(rdb, out);
-                base.write(reader);
-                if (base.inexactStreams > 0) {
-                    LOG.warn(
-                            "the rewritten file may lack pending entries and idempotent ids of large streams;"
-                                    + " set aof-use-rdb-preamble to yes streams={}",
-                            base.inexactStreams);
+                if (!new BaseText(rdb, out).write(reader)) {
+                    return false;
                 }
             }
             out.flush();
             file.force(true);
+            return true;
         }
     }
 
-    private void write(RdbReader reader) throws IOException {
-        while (true) {
+    private boolean write(RdbReader reader) throws IOException {
+        while (exact) {
             switch (reader.next()) {
                 case RdbRecord.SelectDb(int db) -> commands.command("SELECT", db);
                 case RdbRecord.Function(byte[] source) ->
                         commands.command("FUNCTION", "LOAD", source);
                 case RdbRecord.Entry entry -> entry(entry, reader);
                 case RdbRecord.End _ -> {
-                    return;
+                    return true;
                 }
                 case RdbRecord.Aux(String name, String value) when OF_DATA_SET.contains(name) ->
                         commands.command("REPLCONF", "capa", name + ":" + value);
                 case RdbRecord.Aux _, RdbRecord.ResizeDb _, RdbRecord.ModuleAux _ -> {}
             }
         }
+        return false;
     }
 
     private void entry(RdbRecord.Entry entry, RdbReader reader) throws IOException {
@@ -128,12 +123,14 @@ public final class BaseText {
     /// those parts are read last. XSETID can hide a deletion, so any pending entry counts.
     private void stream(byte[] key, RdbValue.StreamParts parts, RdbReader reader)
             throws IOException {
-        boolean inexact = commands.stream(key, List.of(), parts);
-        byte[] payload = inexact || commands.streamHadPending() ? reader.payload() : null;
-        if (payload != null) {
+        if (!commands.stream(key, List.of(), parts) && !commands.streamHadPending()) {
+            return;
+        }
+        byte[] payload = reader.payload();
+        if (payload == null) {
+            exact = false;
+        } else {
             commands.command("RESTORE", key, 0, payload, "REPLACE");
-        } else if (inexact) {
-            inexactStreams++;
         }
     }
 

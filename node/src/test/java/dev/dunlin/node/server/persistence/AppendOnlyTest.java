@@ -22,6 +22,7 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A node with an append-only file, over sockets: through restarts, rewrites, and changes of its settings.
@@ -42,9 +43,10 @@ class AppendOnlyTest {
         return manifestWithoutChecksums(dir);
     }
 
-    @Test
-    void givenReferencesToDeletedEntries_whenRewrittenAsCommands_thenAStartHasThem()
-            throws Exception {
+    @ParameterizedTest
+    @CsvSource({"1, aof", "5000000, rdb"})
+    void givenReferencesToDeletedEntries_whenRewrittenAsCommands_thenAStartHasThem(
+            int bytes, String form) throws Exception {
         String id;
         try (Node node = start("aof-use-rdb-preamble no")) {
             for (String command :
@@ -59,11 +61,15 @@ class AppendOnlyTest {
                             "XCFGSET ids IDMP-DURATION 86400")) {
                 assertThat(TestNodes.line(node, command)).doesNotStartWith("-");
             }
+            ask(node, "CONFIG", "SET", "rdbcompression", "no");
+            ask(node, "XADD", "pending", "3-1", "f", "v".repeat(bytes));
+            ask(node, "XADD", "ids", "2-1", "f", "v".repeat(bytes));
             id = TestNodes.line(node, "XADD ids IDMP producer one * f v");
             ask(node, "XDEL", "ids", id.substring(1));
             ask(node, "BGREWRITEAOF");
             TestNodes.awaitRewritten(node);
         }
+        assertThat(files()).contains("appendonly.aof.2.base." + form);
         try (Node node = start()) {
             assertThat(ask(node, "XACK", "pending", "g", "1-1", "2-1")).isEqualTo(":2");
             assertThat(TestNodes.line(node, "XADD ids IDMP producer one * f v")).isEqualTo(id);
