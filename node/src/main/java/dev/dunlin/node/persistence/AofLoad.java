@@ -205,6 +205,7 @@ final class AofLoad {
         // Redis continues a file without any mark.
         StoredTime time = checksums.haveForeignWrites() ? StoredTime.UNKNOWN : times.time();
         if (failures > 0) {
+            files.noteFailedWrites();
             return new Result.Loaded(
                     files,
                     files.baseBytes(),

@@ -259,6 +259,11 @@ public final class AofFiles {
         reasonToKeep = FileKeeper.EDITED;
     }
 
+    /// The load has left out writes that failed. The files are set aside when they are opened, because a rewrite removes those writes.
+    public void noteFailedWrites() {
+        reasonToKeep = requireNonNullElse(reasonToKeep, FileKeeper.DAMAGED);
+    }
+
     /// Keeps the files if the increment that is being written does not have the size that was written.
     void keepIfEdited(FileSum written) throws IOException {
         AofFile last = manifest.lastIncrement();
@@ -283,6 +288,21 @@ public final class AofFiles {
             keeper.link(reasonToKeep, own.ownFiles(), continued);
         }
         reasonToKeep = null;
+    }
+
+    /// Files with failed writes may be continued without a copy, because nothing replaces them before one is made. An edit may not:
+    /// the next start would not see it any more.
+    private void keepLoaded(@Nullable Path continued) throws IOException {
+        try {
+            keepIfDue(continued);
+        } catch (IOException e) {
+            if (FileKeeper.EDITED.equals(reasonToKeep)) {
+                throw e;
+            }
+            LOG.warn(
+                    "the append-only file is not rewritten until it has been set aside reason=\"{}\"",
+                    e.getMessage());
+        }
     }
 
     private void createDirectory() throws IOException {
@@ -383,7 +403,7 @@ public final class AofFiles {
         }
         settle();
         AofFile last = manifest.lastIncrement();
-        keepIfDue(last == null ? null : path(last));
+        keepLoaded(last == null ? null : path(last));
         if (last == null) {
             return startIncrement(manifest);
         }

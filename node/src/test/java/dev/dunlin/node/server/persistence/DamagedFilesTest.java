@@ -157,6 +157,33 @@ class DamagedFilesTest {
         assertThat(ask(start(), "DBSIZE")).isEqualTo(":3");
     }
 
+    /// Appends a write that fails, as if the file lacked an earlier one.
+    private static void appendFailingWrite(Path home) throws Exception {
+        Files.writeString(
+                lastIncrement(home),
+                "*3\r\n$6\r\nRENAME\r\n$6\r\n{bar}a\r\n$6\r\n{bar}b\r\n",
+                StandardOpenOption.APPEND);
+    }
+
+    @Test
+    @ExpectedErrors({"== CRITICAL ==", "has diverged"})
+    void givenALoggedWriteThatFails_whenStartedAlone_thenTheFileOutlivesARewrite()
+            throws Exception {
+        try (Node node = start()) {
+            fill(node);
+        }
+        appendFailingWrite(dir);
+
+        Node node = start();
+        assertThat(info(node, "file_failed_writes")).isEqualTo("1");
+        rewrite(node);
+
+        assertThat(ask(node, "DBSIZE")).isEqualTo(":3");
+        assertThat(KeptCopies.await(node, dir, "damaged").resolve("appendonly.aof.1.incr.aof"))
+                .content(ISO_8859_1)
+                .contains("RENAME");
+    }
+
     /// One bit makes an increment history, which is deleted at startup.
     @Test
     void givenAManifestWithAnotherType_whenStarted_thenTheIncrementStays() throws Exception {
@@ -200,8 +227,9 @@ class DamagedFilesTest {
                 .isEqualTo("[$1 $" + PAGE + " $1]");
     }
 
-    /// An asynchronous shard whose replica is down when its damaged primary starts.
+    /// An asynchronous shard whose replica is down when its damaged primary starts. Later, a logged write fails on the new primary.
     @Test
+    @ExpectedErrors({"not started", "the files are damaged", "== CRITICAL ==", "has diverged"})
     void givenADamagedPrimary_whenItsReplicaIsAway_thenItStopsAndIsRepairedLater()
             throws Exception {
         List<String[]> directives = new ArrayList<>();
@@ -245,6 +273,13 @@ class DamagedFilesTest {
         TestNodes.awaitRewritten(repaired);
         assertThat(KeptCopies.await(repaired, home, "damaged").resolve("appendonly.aof.1.incr.aof"))
                 .hasBinaryContent(before.get(home.resolve(INCREMENT)));
+
+        replica.close();
+        appendFailingWrite(dir.resolve("node3"));
+        Node diverged = start(dir.resolve("node3"), () -> {}, directives.get(3));
+        Await.until("it follows its replica", () -> TestNodes.isSynced(diverged));
+        assertThat(info(diverged, "file_failed_writes")).isEqualTo("0");
+        assertThat(ask(diverged, "DBSIZE")).isEqualTo(":1");
     }
 
     @Test
