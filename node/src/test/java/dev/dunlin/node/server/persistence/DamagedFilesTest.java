@@ -103,7 +103,7 @@ class DamagedFilesTest {
         assertThat(ask(start(), "KEYS", "*")).isEqualTo("[$before]");
     }
 
-    private static int checkAof(String... words) {
+    static int checkAof(String... words) {
         return CheckAof.run(
                 List.of(words),
                 new PrintStream(OutputStream.nullOutputStream()),

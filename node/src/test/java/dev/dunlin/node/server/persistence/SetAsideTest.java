@@ -178,6 +178,8 @@ class SetAsideTest {
         ask(node, "FLUSHALL");
         node.close();
         replace(dir.resolve("appendonlydir/" + INCREMENT), FLUSHALL, "");
+        DamagedFilesTest.checkAof(
+                "--accept-edit", dir.resolve("appendonlydir/" + INCREMENT).toString());
 
         assertThatThrownBy(() -> start(dir, "appendonly yes", "set-aside-max-size 10"))
                 .hasMessageContaining("the edited files cannot be set aside");
@@ -213,7 +215,7 @@ class SetAsideTest {
         line(node, "SETASIDE DELETE " + copies(node).getFirst().name());
         ask(node, "BGREWRITEAOF");
         Await.until("the file is replaced", () -> Files.notExists(increment));
-        assertThat(KeptCopies.await(node, dir, "edited").resolve(INCREMENT))
+        assertThat(KeptCopies.await(node, dir, "damaged").resolve(INCREMENT))
                 .content(ISO_8859_1)
                 .contains("order");
     }

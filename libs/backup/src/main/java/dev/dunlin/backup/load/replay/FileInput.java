@@ -95,7 +95,10 @@ public final class FileInput implements Input {
                     part.bytes(),
                     part.redisBytes().span(verifier.appendedByRedis()));
         } catch (AofFormatException e) {
-            throw damaged(part.path(), e.reason());
+            throw damaged(
+                    part.path(),
+                    e.reason()
+                            + "; if you have edited it on purpose, confirm that with dunlin-node check-aof --accept-edit");
         }
     }
 
@@ -224,14 +227,21 @@ public final class FileInput implements Input {
     private void commands(Part part, long offset, LogReplay log, Progress.Phase phase)
             throws IOException {
         log.select(0);
+        long end =
+                part.equals(parts.getLast())
+                        ? AofReader.withoutZeros(part.file(), offset, part.bytes())
+                        : part.bytes();
+        if (end == 0 && part.bytes() > 0 && parts.size() == 1) {
+            throw damaged(part.path(), "it contains only zeros");
+        }
         var reader =
                 new AofReader(
                         Channels.newChannel(
                                 BlockInput.tapped(
-                                        from(part, offset),
+                                        BlockInput.of(part.file(), offset, end),
                                         (_, _, count) -> phase.addBytes(count))),
                         offset,
-                        part.bytes(),
+                        end,
                         (_, _) -> true);
         try {
             for (CommandBlock block = reader.next(); block != null; block = reader.next()) {
@@ -264,7 +274,7 @@ public final class FileInput implements Input {
         } finally {
             reader.drop();
         }
-        if (reader.isCutOff() && !warned) {
+        if ((reader.isCutOff() || end < part.bytes()) && !warned) {
             if (!part.equals(parts.getLast()) || (parts.size() == 1 && reader.validBytes() == 0)) {
                 throw damaged(part.path(), "it ends within a command");
             }
@@ -273,7 +283,10 @@ public final class FileInput implements Input {
             progress.note(
                     "warning: "
                             + part.path()
-                            + " ends within a command or transaction; its last "
+                            + (reader.isCutOff()
+                                    ? " ends within a command or transaction"
+                                    : " ends in zeros, as after a power loss")
+                            + "; its last "
                             + (part.bytes() - reader.validBytes())
                             + " bytes are left out, as a server would do");
         }
