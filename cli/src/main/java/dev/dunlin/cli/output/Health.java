@@ -27,6 +27,7 @@ public enum Health {
                     "IN_SYNC_SET_INCOMPLETE",
                     "MIXED_DURABILITY",
                     "DATA_LOST",
+                    "LOGGED_WRITES_FAILED",
                     "CHECK_FAILED");
 
     public static Health of(ClusterStatus status) {
