@@ -46,6 +46,8 @@ public final class AofVerifier {
     /// The end of the last line, even if an edit has moved it.
     private long lastLineEnd;
 
+    private boolean endsWithLine;
+
     /// @param fileBytes how much of the file to read
     /// @param expected what the file must begin with, if that is known
     public AofVerifier(FileChannel file, long fileBytes, @Nullable FileSum expected) {
@@ -101,6 +103,7 @@ public final class AofVerifier {
                 at = view.indexOf(at + 1, searched, (byte) '#')) {
             if (AofChecksum.isLine(block, at)) {
                 lastLineEnd = start + at + LINE_BYTES;
+                endsWithLine = lastLineEnd == fileBytes && block[at + LINE_BYTES - 1] == '\n';
             }
             long stated = AofChecksum.stated(block, at, start + at);
             if (stated != AofChecksum.NO_LINE) {
@@ -175,7 +178,7 @@ public final class AofVerifier {
         }
         // A value that has lost bytes swallows the lines after it, and looks like an interrupted
         // write. But such a write does not end with a line.
-        if (reader.isCutOff() && lastLineEnd == fileBytes) {
+        if (reader.isCutOff() && endsWithLine) {
             mismatchAt = fileBytes;
         }
     }

@@ -131,6 +131,20 @@ class AofVerifierTest {
         }
     }
 
+    @Test
+    void givenAPowerLoss_whenZerosBeginAnywhereInTheLastWrite_thenThatIsNoDamage()
+            throws Exception {
+        batch("first");
+        int second = file.size();
+        batch("second");
+        for (int from = second; from < file.size(); from++) {
+            byte[] content = file.toByteArray();
+            Arrays.fill(content, from, content.length, (byte) 0);
+
+            assertThat(verify(content, null)).isEqualTo(FileSum.of(content));
+        }
+    }
+
     /// Redis writes no lines, and an interrupted write has none either.
     @Test
     void givenAValueWithALineOfAnotherFile_whenNoLineFollows_thenItIsData() throws Exception {

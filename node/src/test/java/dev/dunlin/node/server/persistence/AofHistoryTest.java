@@ -92,6 +92,7 @@ class AofHistoryTest {
             String text = Files.readString(file, ISO_8859_1);
             assertThat(text).contains(command);
             Files.writeString(file, text.replace(command, ""), ISO_8859_1);
+            assertThat(DamagedFilesTest.checkAof("--accept-edit", file.toString())).isZero();
         }
     }
 }
