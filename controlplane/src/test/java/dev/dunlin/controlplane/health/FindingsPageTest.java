@@ -44,7 +44,7 @@ class FindingsPageTest {
             | `--fail-on` | Findings |
             |---|---|
             | `error` | every error |
-            | `degraded`, the default | also the warnings `NODE_UNREACHABLE`, `NODE_FAILED`, `REPLICA_LINK_DOWN`, `SHARD_WITHOUT_REPLICA`, `OPEN_SLOT`, `KEEPERS_LOST`, `IN_SYNC_SET_INCOMPLETE`, `MIXED_DURABILITY`, `DATA_LOST` and `CHECK_FAILED` |
+            | `degraded`, the default | also the warnings `NODE_UNREACHABLE`, `NODE_FAILED`, `REPLICA_LINK_DOWN`, `SHARD_WITHOUT_REPLICA`, `OPEN_SLOT`, `KEEPERS_LOST`, `IN_SYNC_SET_INCOMPLETE`, `MIXED_DURABILITY`, `DATA_LOST`, `LOGGED_WRITES_FAILED` and `CHECK_FAILED` |
             | `warn` | every error and every warning |
 
             ## Findings of every check
@@ -304,7 +304,7 @@ class FindingsPageTest {
                     "Start the other nodes of its shard, and check its disk; see [Damaged files](../runbooks/damaged-files.md).");
             case LOGGED_WRITES_FAILED -> row("WARN",
                     "Commands of the append-only file failed at the node's start, so their writes are missing.",
-                    "Copy `appendonlydir`, write the affected keys again, and run `BGREWRITEAOF`; see [A logged write has failed](../operate/troubleshooting.md#a-logged-write-has-failed).");
+                    "Write the affected keys again, and run `BGREWRITEAOF`; see [A logged write has failed](../operate/troubleshooting.md#a-logged-write-has-failed).");
             case NO_AUTOMATIC_FAILOVER -> row("WARN",
                     "One or two shards have too few voters, or too many on one host.",
                     "Add a replica, let [all nodes vote](../operate/scaling.md#who-votes), or move a node.");
