@@ -178,7 +178,8 @@ class ImportScanFollowTest {
         source.ask("FUNCTION", "LOAD", library("first", "moves"));
         Background importer;
         try (Writer _ = churn(server.port(0))) {
-            importer = follow(server);
+            // Another scan at the end would hide the changes that tracking has missed.
+            importer = follow(server, "--accept", "bitfield-padding");
             writeEverything(source, importer, () -> true);
         }
         server.run("XREADGROUP GROUP g c STREAMS old >", "XACK old g 1", "FUNCTION DELETE first");
@@ -221,7 +222,8 @@ class ImportScanFollowTest {
         source.ask("MSET", "{b}moves", 1, "{b}vanishes", 2);
         Background importer;
         try (Writer _ = churn(ports)) {
-            importer = follow(cluster);
+            // Another scan at the end would hide the changes that tracking has missed.
+            importer = follow(cluster, "--accept", "bitfield-padding");
             writeEverything(source, importer, () -> failOver(replica, cluster));
         }
         importer.awaitOutput("scanning " + replica.address() + " again");

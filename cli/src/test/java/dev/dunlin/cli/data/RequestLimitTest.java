@@ -36,7 +36,7 @@ class RequestLimitTest {
     @AutoClose final Resources open = new Resources();
     @TempDir Path temp;
 
-    /// Makes a stream of 2.5 MB whose entries are all pending, and a hash of 3 MB.
+    /// Makes a stream of 2.5 MB whose entries are all pending, although some are deleted, and a hash of 3 MB.
     private static void fillDivisible(TestServers source) throws IOException {
         source.call(
                 "EVAL",
@@ -44,6 +44,8 @@ class RequestLimitTest {
                 for i = 1, 5000 do redis.call('XADD', KEYS[1], i, 'f', string.rep('x', 500)) end
                 redis.call('XGROUP', 'CREATE', KEYS[1], 'g', 0)
                 redis.call('XREADGROUP', 'GROUP', 'g', 'c', 'STREAMS', KEYS[1], '>')
+                redis.call('XTRIM', KEYS[1], 'MINID', 50)
+                redis.call('XDEL', KEYS[1], 70, 5000)
                 for i = 1, 6 do redis.call('HSET', KEYS[2], i, string.rep('x', 5e5)) end
                 """,
                 2,

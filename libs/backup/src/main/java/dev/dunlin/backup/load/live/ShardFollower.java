@@ -185,7 +185,7 @@ final class ShardFollower implements Closeable {
         if (!lastScanAnnounced) {
             lastScanAnnounced = true;
             progress.note(
-                    "warning: clients of "
+                    "note: clients of "
                             + shard().address()
                             + " may send BITFIELD, which can add zero bytes to a key without an announcement, so the pause includes another scan; --accept "
                             + OmissionKind.BITFIELD_PADDING
