@@ -6,6 +6,8 @@ import static dev.dunlin.base.advice.Advice.commandName;
 import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.backup.archive.PointInTime;
 import dev.dunlin.backup.archive.Rehearsal;
+import dev.dunlin.backup.load.model.CopyVerdict;
+import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.service.RehearsalReport;
@@ -15,6 +17,7 @@ import dev.dunlin.cli.command.options.NodeOptions;
 import dev.dunlin.cli.command.options.PlaceOptions;
 import dev.dunlin.cli.command.options.ReplayOptions;
 import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.command.transfer.AcceptOptions;
 import dev.dunlin.cli.command.transfer.DataOptions;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.data.Results;
@@ -24,6 +27,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,7 +46,8 @@ import picocli.CommandLine.Mixin;
             "$TMPDIR needs room for the log since the newest base backup.",
             "",
             "Exit status: 4 when the archive is empty, is another cluster's, or has a",
-            "slot that does not fit into memory; 5 when the archive is damaged.",
+            "slot that does not fit into memory; 5 when the archive is damaged, or its",
+            "restore has omissions that you do not --accept.",
             "",
             "To report the result, the nodes' user needs +ping +cluster|nodes +replconf.",
             "",
@@ -57,6 +62,8 @@ final class RehearseCommand implements Callable<Integer> {
     @Mixin PlaceOptions place = new PlaceOptions();
 
     @Mixin ReplayOptions replay = new ReplayOptions();
+
+    @Mixin AcceptOptions accept = new AcceptOptions();
 
     @Mixin NodeOptions node = new NodeOptions();
 
@@ -73,6 +80,7 @@ final class RehearseCommand implements Callable<Integer> {
     }
 
     private Results.Result work(DataRun run) throws IOException {
+        Set<OmissionKind> accepted = accept.kinds();
         Optional<Servers> servers =
                 cluster.isNamed() ? Optional.of(cluster.servers(session, run)) : Optional.empty();
         servers.ifPresent(each -> each.discovery().askOnlyForNodes());
@@ -83,7 +91,14 @@ final class RehearseCommand implements Callable<Integer> {
         try {
             Rehearsal rehearsal = rehearse(owner, run);
             Duration took = Duration.ofNanos(System.nanoTime() - beganNs);
-            report.ifPresent(to -> to.passed(rehearsal.time(), took, rehearsal.replayed().keys()));
+            var verdict = new CopyVerdict(rehearsal.replayed().omissions(), accepted);
+            run.conclude(verdict);
+            if (verdict.passes()) {
+                report.ifPresent(
+                        to -> to.passed(rehearsal.time(), took, rehearsal.replayed().keys()));
+            } else {
+                report.ifPresent(to -> to.failed(took, verdict.failure()));
+            }
             return result(rehearsal, took.toMillis() / 1000.0);
         } catch (IOException | CliException | OutOfMemoryError e) {
             if (!run.isInterrupted()) {

@@ -131,18 +131,7 @@ public final class DataRun {
                                             terminal.remedies().inDocument(result.document())));
             terminal.out().flush();
             if (verdict != null && !verdict.passes()) {
-                throw new BackupException(
-                        BackupException.Kind.INEXACT,
-                        (verdict.grade() == CopyVerdict.Grade.UNKNOWN
-                                        ? "the copy may be inexact"
-                                        : "the copy is inexact")
-                                + ": it lacks "
-                                + verdict.missing(),
-                        "for an exact copy, "
-                                + verdict.remedies()
-                                + "; if this copy is good enough, use it, and add "
-                                + verdict.option()
-                                + " next time");
+                throw verdict.failure();
             }
             code = ExitCode.OK;
         } catch (IOException e) {

@@ -499,14 +499,16 @@ class ImportTest {
     }
 
     @Test
-    void givenRedisAsSource_whenAJsonWriteIsFollowed_thenItHasTheResultOfRedis() throws Exception {
+    void givenRedisAsSource_whenAJsonWriteIsFollowed_thenItHasTheResultOfRedisButIsNotCalledExact()
+            throws Exception {
         TestServers source = redis();
-        follow(source);
+        Background process = follow(source);
 
         source.run("DEBUG REPLICATE JSON.SET a $ [1]");
         source.run("DEBUG REPLICATE JSON.NUMINCRBY a $..[?(@>0)] 1");
 
         Await.until("it has arrived", () -> target.run("JSON.GET a").equals("[2]"));
+        assertThat(process.stop(5)).contains("--accept json-results");
     }
 
     private Background follow(TestServers source, Object... options) throws Exception {

@@ -164,7 +164,8 @@ class RestoreTest {
     void givenACluster_whenRehearsalsPassAndFail_thenCheckShowsTheLastResult() throws Exception {
         Path own = temp.resolve("rehearsed");
         try (var source = TestServers.ofOneShard(temp)) {
-            source.run("SET a 1");
+            // As an import that was killed leaves it.
+            source.run("SET a 1 PXAT 37000000000000");
             try (Background archive =
                     source.start("archive", own).awaitOutput("made the base backup")) {
                 source.run("SET b 2");
@@ -175,7 +176,9 @@ class RestoreTest {
                     .contains("the archive is of the cluster");
             assertThat(check(source)).contains("REHEARSAL_FAILED", "the archive is of the cluster");
 
-            assertThat(source.clusterctl(0, "rehearse", own)).contains("2 keys in 1 part");
+            assertThat(source.clusterctl(5, "rehearse", own)).contains("--accept shifted-ttls");
+            assertThat(source.clusterctl(0, "rehearse", own, "--accept", "shifted-ttls"))
+                    .contains("2 keys in 1 part");
             assertThat(check(source))
                     .contains("REHEARSAL_PASSED")
                     .doesNotContain("REHEARSAL_FAILED");

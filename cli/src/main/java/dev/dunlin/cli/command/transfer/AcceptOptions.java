@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
-/// The omissions that the user of `restore`, `import`, `backup` or `set-aside merge` accepts.
+/// The omissions that the user accepts in a copy.
 public final class AcceptOptions {
     @Option(
             names = "--accept",

@@ -47,8 +47,9 @@ public final class RedisJsonMark {
         put(command.buffer(), command.index(0), command.length(0));
     }
 
-    public static void put(List<byte[]> command) {
-        put(Unpooled.wrappedBuffer(command.getFirst()), 0, command.getFirst().length);
+    /// {@return false if it is no JSON command}
+    public static boolean put(List<byte[]> command) {
+        return put(Unpooled.wrappedBuffer(command.getFirst()), 0, command.getFirst().length);
     }
 
     /// {@return the name of a command, for a message}

@@ -164,7 +164,7 @@ public final class LiveImport {
                 pass = load.prepareForLog(trial, expiry);
                 expiry.advance(began);
                 var phase = load.begin("writing", inputs);
-                inputs.forEach(input -> start(threads, () -> input.follow(pass, phase)));
+                inputs.forEach(input -> start(threads, () -> input.follow(pass, phase, progress)));
                 while (!inputs.stream().allMatch(ServerInput::isLoaded)) {
                     pause(POLL_PERIOD);
                 }

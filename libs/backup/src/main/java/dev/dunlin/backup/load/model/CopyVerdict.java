@@ -49,18 +49,33 @@ public record CopyVerdict(List<Item> omissions, Set<OmissionKind> accepted) {
         }
     }
 
+    /// {@return the error for a finished copy that does not pass}
+    public BackupException failure() {
+        return new BackupException(
+                BackupException.Kind.INEXACT,
+                (grade() == Grade.UNKNOWN
+                                ? "the copy may be inexact, and lack "
+                                : "the copy is inexact: it lacks ")
+                        + missing(),
+                "for an exact copy, "
+                        + remedies()
+                        + "; if this copy is good enough, use it, and add "
+                        + option()
+                        + " next time");
+    }
+
     /// {@return the omissions that are not accepted, in words}
     public String missing() {
         return join(Item::text, "; and ");
     }
 
     /// {@return how to avoid those}
-    public String remedies() {
+    private String remedies() {
         return join(item -> item.kind.remedy(), "; ");
     }
 
     /// {@return the option that accepts those}
-    public String option() {
+    private String option() {
         return "--accept " + join(item -> item.kind.toString(), ",");
     }
 

@@ -50,7 +50,7 @@ public enum OmissionKind {
             "copy the file again while its server does not write"),
     JSON_RESULTS(
             "the results of JSON writes that Redis 8.8 would compute differently, if any",
-            "import an RDB file instead");
+            "import a snapshot, or use --scan");
 
     private final String text;
     private final String remedy;

@@ -3,6 +3,7 @@ package dev.dunlin.backup.load.replay;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.backup.load.write.Pipelines;
 import dev.dunlin.backup.log.LogRecord;
 import dev.dunlin.backup.log.ReceivedLog;
@@ -51,6 +52,8 @@ public final class ServerInput implements Input {
     private volatile Shard shard;
     private long bytes;
     private volatile long applied = NOT_LOADED;
+
+    private boolean hasJsonWrites;
 
     private ServerInput(Snapshot snapshot, Path scratch, Resources open) throws IOException {
         this.snapshot = snapshot;
@@ -201,7 +204,7 @@ public final class ServerInput implements Input {
     }
 
     /// Writes the snapshot to the target, and then whatever arrives.
-    public void follow(Pass pass, Progress.Phase phase) throws IOException {
+    public void follow(Pass pass, Progress.Phase phase, Progress progress) throws IOException {
         try (var out = new Pipelines(pass.target())) {
             var replay = new Replay(pass, this, out);
             read(replay, phase);
@@ -212,7 +215,7 @@ public final class ServerInput implements Input {
                 applied = sent;
                 for (LogRecord record : log.take()) {
                     if (requireNonNull(ofRedis.lowerEntry(record.endOffset())).getValue()) {
-                        record.commands().forEach(RedisJsonMark::put);
+                        markJson(record, pass, progress);
                     }
                     replay.log().accept(record);
                     sent = record.endOffset();
@@ -220,6 +223,22 @@ public final class ServerInput implements Input {
             }
         } catch (ProtocolViolation e) {
             throw snapshot.unreadable(e);
+        }
+    }
+
+    /// The import may run for hours, so the user learns at once what its end will say.
+    private void markJson(LogRecord record, Pass pass, Progress progress) {
+        for (List<byte[]> command : record.commands()) {
+            if (RedisJsonMark.put(command) && !hasJsonWrites) {
+                hasJsonWrites = true;
+                pass.tally().losses().add(OmissionKind.JSON_RESULTS, name());
+                progress.note(
+                        "warning: "
+                                + name()
+                                + " has sent JSON writes, which can have other results here, so the copy is inexact without --accept "
+                                + OmissionKind.JSON_RESULTS
+                                + "; --scan copies the finished documents instead");
+            }
         }
     }
 }

@@ -121,7 +121,7 @@ final class StagedInput implements Input, Closeable {
             keys += pass.target().keys();
             phase.done().add(parts.get(part).size());
         }
-        return new Staging.Replayed(keys, parts.size());
+        return new Staging.Replayed(keys, parts.size(), pass.tally().leftOut());
     }
 
     /// Halves the part until it fits.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load.staging;
 
+import dev.dunlin.backup.load.model.CopyVerdict;
 import dev.dunlin.backup.load.model.LoadCounts;
 import dev.dunlin.backup.load.model.LoadOptions;
 import dev.dunlin.backup.load.replay.EarlierValues;
@@ -37,7 +38,7 @@ public final class Staging {
 
     /// @param keys includes those that have expired since the end of the log
     /// @param parts how often the node was filled
-    public record Replayed(long keys, int parts) {}
+    public record Replayed(long keys, int parts, List<CopyVerdict.Item> omissions) {}
 
     private final Starter starter;
     private final Path scratch;
