@@ -181,7 +181,7 @@ def region_lost(book: Runbook) -> None:
 
 
 def flush(cluster: Cluster) -> None:
-    cluster.ctl("call", "--primaries", "FLUSHALL")
+    cluster.ctl("call", "--yes", "--primaries", "FLUSHALL")
     if cluster.read():
         raise SystemExit("FLUSHALL has left keys")
 
