@@ -111,6 +111,7 @@ nav:
       - Findings: docs/reference/findings.md
       - Log messages: docs/reference/log-messages.md
       - Alerts and metrics: docs/reference/metrics.md
+      - Changelog: CHANGELOG.md
       - Upgrading: docs/upgrade/upgrading.md
       - Failure cases: docs/reference/failure-cases.md
       - Known issues: docs/reference/known-issues.md
