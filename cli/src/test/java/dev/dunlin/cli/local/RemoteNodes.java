@@ -93,7 +93,7 @@ final class RemoteNodes implements AutoCloseable {
         String directives =
                 """
                 --port 6379 --bind %1$s --bind-source-addr %1$s --cluster-enabled yes --cluster-node-timeout 5000 --appendonly yes \
-                --requirepass %2$s --masterauth %2$s\
+                --cluster-announce-ip %1$s --requirepass %2$s --masterauth %2$s\
                 """
                         .formatted(host(node), PASSWORD);
         processes.put(
