@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.base.cluster.Ids;
 import dev.dunlin.base.cluster.LogPosition;
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.ClusterRole;
 import dev.dunlin.base.feed.FeedMarks;
@@ -16,6 +17,7 @@ import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.PartnerAnswer;
 import dev.dunlin.base.feed.StandbyPosition;
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
@@ -27,7 +29,10 @@ import dev.dunlin.store.keyspace.FeedData;
 import dev.dunlin.store.keyspace.Keyspace;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +87,9 @@ public final class ChangeFeed {
 
     /// The slots that the log may take without a handover: they migrate key by key, or have never left this node.
     private SlotSet explained = SlotSet.EMPTY;
+
+    /// By slot, the shard from which it comes key by key. It has only slots that are explained.
+    private final Map<Integer, String> importedFrom = new HashMap<>();
 
     /// What the last update has seen; null if the next one is due anyway.
     private @Nullable ClusterView seenView;
@@ -276,10 +284,19 @@ public final class ChangeFeed {
         FeedState next = state;
         if (state.isOn()) {
             replication.asPrimary().startBacklog();
+            ClusterView view = member.view();
             next =
                     inPresentHistory(state.owning(ownedIn(member), keyspace.moving().slots()))
-                            .notingBreaks(state, explained, host.unixMs());
+                            .notingBreaks(state, explained, host.unixMs())
+                            .notingArrivals(
+                                    state,
+                                    shardOf(view, view.myself()),
+                                    explainedBySource(view),
+                                    host.unixMs());
             explained = stillExplained(member.view(), state.owned()).minus(next.owned());
+            view.importing()
+                    .forEach((slot, source) -> importedFrom.put(slot, shardOf(view, source)));
+            importedFrom.keySet().removeIf(slot -> !explained.contains(slot));
             forgetPositions(next.owned().minus(state.owned()).minus(next.handedOver()));
         }
         begun.clear();
@@ -287,6 +304,21 @@ public final class ChangeFeed {
         if (unlogged || !next.equals(state)) {
             store(next);
         }
+    }
+
+    private static String shardOf(ClusterView view, NodeId id) {
+        NodeView node = view.node(id);
+        return node == null || node.shardId() == null ? id.value() : node.shardId().value();
+    }
+
+    /// A slot that is not being imported has never left this shard.
+    private Map<String, SlotSet> explainedBySource(ClusterView view) {
+        String own = shardOf(view, view.myself());
+        Map<String, SlotSet> bySource = new TreeMap<>();
+        explained.forEach(slot ->
+                bySource.merge(
+                        importedFrom.getOrDefault(slot, own), SlotSet.of(slot), SlotSet::union));
+        return bySource;
     }
 
     private SlotSet stillExplained(ClusterView view, SlotSet ownedBefore) {
@@ -445,6 +477,11 @@ public final class ChangeFeed {
     /// A slot begins to come here key by key. That may end before the next update, or before the feed is on.
     public void importsByKey(int slot) {
         explained = explained.union(SlotSet.of(slot));
+        ClusterMember member = host.member();
+        NodeId source = member == null ? null : member.view().importing().get(slot);
+        if (member != null && source != null) {
+            importedFrom.put(slot, shardOf(member.view(), source));
+        }
     }
 
     /// {@return whether some slots wait for the answer of their target} No key may be evicted meanwhile.

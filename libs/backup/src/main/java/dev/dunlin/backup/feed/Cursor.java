@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 /// @param origins where the stopped slots have stopped. Earlier releases have stored none
 /// @param kept the stopped slots that are not copied, because they may have writes that the source lacks
 /// @param incomplete the slots that lack keys in the source itself. Earlier releases have stored none
+/// @param known where the trace of a slot that migrates unseen ends. Earlier releases have stored none
 public record Cursor(
         SlotSet slots,
         SortedMap<String, FeedPosition> positions,
@@ -31,14 +32,15 @@ public record Cursor(
         List<StoppedSlots> stopped,
         List<SlotOrigin> origins,
         SlotSet kept,
-        List<IncompleteSlots> incomplete) {
+        List<IncompleteSlots> incomplete,
+        List<KnownArrivals> known) {
     /// A cursor that does not say where its stopped slots have stopped.
     public Cursor(
             SlotSet slots,
             SortedMap<String, FeedPosition> positions,
             SortedMap<String, SlotSet> following,
             List<StoppedSlots> stopped) {
-        this(slots, positions, following, stopped, List.of(), SlotSet.EMPTY, List.of());
+        this(slots, positions, following, stopped, List.of(), SlotSet.EMPTY, List.of(), List.of());
     }
 
     /// {@return the cursor of a demoted cluster, whose data equals that of the other at its promotion}
@@ -79,7 +81,8 @@ public record Cursor(
                         .filter(origin -> !origin.slots().isEmpty())
                         .toList(),
                 kept.intersect(wanted),
-                IncompleteSlots.within(incomplete, wanted));
+                IncompleteSlots.within(incomplete, wanted),
+                KnownArrivals.within(known, wanted));
     }
 
     /// {@return whether its slots have all writes of a log that gets no more}
@@ -116,7 +119,8 @@ public record Cursor(
                 fields.all("stopped", StoppedSlots::parse),
                 fields.all("origin", SlotOrigin::parse),
                 fields.all("kept", SlotSet::parse).stream().reduce(SlotSet.EMPTY, SlotSet::union),
-                fields.all("incomplete", IncompleteSlots::parse));
+                fields.all("incomplete", IncompleteSlots::parse),
+                fields.all("known", KnownArrivals::parse));
     }
 
     /// {@return the stored form of several cursors}
@@ -138,6 +142,7 @@ public record Cursor(
         stopped.forEach(stop -> fields.add("stopped", stop.encode()));
         origins.forEach(origin -> fields.add("origin", origin.encode()));
         incomplete.forEach(each -> fields.add("incomplete", each.encode()));
+        known.forEach(each -> fields.add("known", each.encode()));
         return (kept.isEmpty() ? fields : fields.add("kept", kept)).encode();
     }
 }

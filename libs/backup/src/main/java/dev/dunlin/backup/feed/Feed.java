@@ -48,6 +48,9 @@ final class Feed {
     /// Invariant: no other feed's `following` has one of them.
     SlotSet following = SlotSet.EMPTY;
 
+    /// The stamp of the newest arrival that the log has at `offset`; 0 until a mark has been read.
+    long arrivalStamp;
+
     /// An entry ends when the feed has been read up to its `persistedOffset`.
     private final List<Ahead> ahead = new ArrayList<>();
 

@@ -6,16 +6,20 @@ import static java.util.Objects.requireNonNull;
 import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.SlotOrigin;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.Arrivals;
 import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.base.feed.FeedTransfer;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which records of a cluster's logs a follower applies, and which slots it must copy (ADR 63).
@@ -52,6 +56,9 @@ public final class FeedRules {
     /// No slot is in two entries. An entry stays when its slots migrate, as their position in a standby does.
     private final List<IncompleteSlots> incomplete = new ArrayList<>();
 
+    /// No slot is in two entries. A slot is in none from the beginning of its copy until the next [#onReports].
+    private List<KnownArrivals> known = List.of();
+
     /// See [Cursor#kept].
     private SlotSet kept = SlotSet.EMPTY;
 
@@ -86,6 +93,7 @@ public final class FeedRules {
             stoppedAt.addAll(cursor.origins());
             incomplete.addAll(cursor.incomplete());
             kept = kept.union(cursor.kept());
+            know(cursor.slots(), cursor.known());
         }
     }
 
@@ -154,6 +162,7 @@ public final class FeedRules {
                                 primary.database(),
                                 timeMs,
                                 log.owned())));
+        feed(log.id()).arrivalStamp = log.notes().arrivals().newestStamp();
         return new Start(new LogPosition(log.history(), primary.offset()), reason);
     }
 
@@ -181,6 +190,50 @@ public final class FeedRules {
         feeds.entrySet()
                 .removeIf(feed ->
                         !present.contains(feed.getKey()) && feed.getValue().following.isEmpty());
+    }
+
+    /// Notes the arrivals so far as known for each slot that has not migrated since the position of its feed.
+    public void onReports(LossRules.Source source) {
+        if (!source.complete()) {
+            return;
+        }
+        var stamps = new TreeMap<String, Long>();
+        var current = SlotSet.builder();
+        SlotSet owned = SlotSet.EMPTY;
+        SlotSet ownedTwice = SlotSet.EMPTY;
+        for (FeedState log : source.logs().values()) {
+            Arrivals arrivals = log.notes().arrivals();
+            stamps.put(log.id(), arrivals.newestStamp());
+            // The reports differ in age, so one may name a slot that has just left.
+            ownedTwice = ownedTwice.union(owned.intersect(log.owned()));
+            owned = owned.union(log.owned());
+            Feed feed = feeds.get(log.id());
+            if (feed != null) {
+                current.addAll(
+                        feed.following
+                                .intersect(log.owned())
+                                .minus(arrivals.after(feed.arrivalStamp)));
+            }
+        }
+        SlotSet slots = current.removeAll(ownedTwice).build();
+        know(slots, List.of(new KnownArrivals(slots, stamps)));
+    }
+
+    /// Replaces what is known of these slots.
+    private void know(SlotSet slots, List<KnownArrivals> next) {
+        Map<SortedMap<String, Long>, SlotSet> byStamps = new LinkedHashMap<>();
+        Stream.concat(
+                        knownArrivals(slots.complement()).stream(),
+                        KnownArrivals.within(next, slots).stream())
+                .forEach(each -> byStamps.merge(each.stamps(), each.slots(), SlotSet::union));
+        known =
+                byStamps.entrySet().stream()
+                        .map(each -> new KnownArrivals(each.getValue(), each.getKey()))
+                        .toList();
+    }
+
+    List<KnownArrivals> knownArrivals(SlotSet slots) {
+        return KnownArrivals.within(known, slots);
     }
 
     // ---- Records ----
@@ -223,6 +276,13 @@ public final class FeedRules {
             follow(feed, gained.intersect(handover.slots()).intersect(released(handover)));
         }
         stop(id, lost.intersect(feed.following), StoppedSlots.NO_HANDOVER);
+        feed.arrivalStamp = mark.notes().arrivals().newestStamp();
+        SlotSet taken = gained.intersect(feed.following);
+        know(
+                taken,
+                knownArrivals(taken).stream()
+                        .map(each -> each.with(id, feed.arrivalStamp))
+                        .toList());
         boolean same = mark.owned().equals(feed.claimed);
         changes += same ? 0 : 1;
         feed.claimed = mark.owned();
@@ -360,6 +420,7 @@ public final class FeedRules {
     public void beginCopy(String id, SlotSet slots) {
         long sinceMs = timeMs(slots);
         var _ = removeIncomplete(slots);
+        know(slots, List.of());
         Feed from = feed(id);
         from.timeMs = Math.max(from.timeMs, times(slots).max().orElse(0));
         feeds.values().forEach(feed -> feed.following = feed.following.minus(slots));
@@ -488,7 +549,7 @@ public final class FeedRules {
             positions.put(entry.getKey(), feed.positionOf(first));
             following.put(entry.getKey(), feed.following);
         }
-        return new Cursor(slots, positions, following, stopped, stoppedAt, kept, incomplete)
+        return new Cursor(slots, positions, following, stopped, stoppedAt, kept, incomplete, known)
                 .within(same);
     }
 }

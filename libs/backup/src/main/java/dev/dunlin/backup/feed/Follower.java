@@ -69,6 +69,7 @@ public final class Follower implements Closeable {
         if (beganNs - reportNs >= REPORT_PERIOD.toNanos()) {
             reportNs = beganNs;
             findFeeds(source.report());
+            sink.onReports(rules, source());
         }
         boolean more = false;
         boolean marked = false;

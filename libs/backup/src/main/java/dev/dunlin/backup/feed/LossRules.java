@@ -16,7 +16,8 @@ import java.util.Map;
 /// - That log had all their writes when it gave them to another, and no shard has lost anything.
 /// - A recovery has loaded them from an archive that had the position.
 ///
-/// The first two do not hold if a log has a later [SlotBreak] for the slots: they may have been there meanwhile.
+/// The first two hold only if each shard that has had the slots since vouches for them ([TraceRules]), and no log has a later
+/// [SlotBreak] for them. Earlier releases note only those.
 ///
 /// Pure.
 public final class LossRules {
@@ -61,6 +62,13 @@ public final class LossRules {
         for (SlotOrigin origin : rules.origins()) {
             SlotOrigin open = origin.within(recovered(origin).complement());
             broken = broken.union(brokenSince(open.within(stale)));
+            if (owner != null) {
+                for (KnownArrivals known : rules.knownArrivals(open.slots().intersect(stale))) {
+                    TraceRules.Result traced = TraceRules.trace(known, open.feed(), owner, source);
+                    broken = broken.union(traced.unproven());
+                    undecided = undecided.union(traced.undecided());
+                }
+            }
             SlotSet elsewhere =
                     open.feed().equals(id) ? SlotSet.EMPTY : open.slots().intersect(released);
             migrated = migrated.union(elsewhere);

@@ -39,6 +39,9 @@ public interface Sink {
         return true;
     }
 
+    /// The source's primaries have reported again.
+    default void onReports(FeedRules rules, LossRules.Source source) {}
+
     /// {@return the stale slots of a feed that may be copied now}
     default SlotSet replaceable(FeedRules rules, String feed, LossRules.Source source)
             throws IOException {

@@ -235,6 +235,11 @@ final class StandbySink implements Sink {
     }
 
     @Override
+    public void onReports(FeedRules rules, LossRules.Source source) {
+        rules.onReports(source);
+    }
+
+    @Override
     public SlotSet replaceable(FeedRules rules, String feed, LossRules.Source source)
             throws IOException {
         LossRules.Verdict verdict = LossRules.judge(rules, feed, source);

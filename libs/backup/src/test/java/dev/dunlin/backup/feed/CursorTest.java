@@ -54,6 +54,7 @@ class CursorTest {
                                         false)),
                         List.of(new SlotOrigin(kept, "b", new LogPosition("h0", 90))),
                         kept,
+                        List.of(),
                         List.of()),
                 Cursor.ofSwitchover(Pairing.parse("p,active,2,false"), 6000));
     }
@@ -70,6 +71,7 @@ class CursorTest {
                         List.of(),
                         List.of(),
                         SlotSet.EMPTY,
-                        List.of(new IncompleteSlots(SlotSet.parse("0-9"), 4500))));
+                        List.of(new IncompleteSlots(SlotSet.parse("0-9"), 4500)),
+                        List.of()));
     }
 }

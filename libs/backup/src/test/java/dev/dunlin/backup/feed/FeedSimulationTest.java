@@ -41,6 +41,16 @@ class FeedSimulationTest {
         MIGRATION_DELETE_APPLIED
     }
 
+    /// What keeps the follower from seeing the loss of a shard.
+    enum Cover {
+        NOTHING,
+        SLOW_CLOCK,
+        /// The shard gives its slots away, and is removed.
+        REMOVAL,
+        /// The shard gives its slots away, and restarts from the same old files again.
+        SECOND_LOSS
+    }
+
     /// What a shard of the standby has stored. It is not changed afterwards.
     private record Stored(
             SlotSet slots, Map<Integer, List<Integer>> data, StandbyPosition position) {}
@@ -63,10 +73,12 @@ class FeedSimulationTest {
         private boolean trustsSource;
 
         private boolean afterDisaster;
+        private boolean waitsTimeOut;
 
         World(RandomGenerator random, Mode mode) {
             this.random = random;
             this.mode = mode;
+            waitsTimeOut = mode == Mode.LOSSY;
             source = new SimulatedSource(random);
             source.deletesWhileOwning = mode == Mode.MIGRATION_DELETE_APPLIED;
             Stream.of("0-1", "2-3", "4-5")
@@ -170,7 +182,7 @@ class FeedSimulationTest {
         }
 
         /// While the follower is away, slots migrate, and a shard then loses some of what has come since.
-        void runIntoLossAfterMigrations() {
+        void runIntoLossAfterMigrations(Cover cover) {
             settle();
             IntStream.range(0, 60).forEach(_ -> step(random.nextInt(32)));
             source.endMigration();
@@ -182,7 +194,19 @@ class FeedSimulationTest {
             int read = random.nextInt(4) == 0 ? 2 : lost.log.size();
             IntStream.range(0, 40).forEach(_ -> step(random.nextInt(32)));
             source.endMigration();
-            source.loseFrom(lost, random.nextInt(read, lost.log.size() + 1), random.nextBoolean());
+            int index = source.shards.indexOf(lost);
+            int offset = random.nextInt(read, lost.log.size() + 1);
+            // Two feeds may wait for each other, if one has lost the mark of a handover.
+            waitsTimeOut = true;
+            lost.slowBy = cover == Cover.SLOW_CLOCK ? 1_000_000 : 0;
+            source.loseFrom(lost, offset, cover != Cover.SECOND_LOSS && random.nextBoolean());
+            if (cover == Cover.REMOVAL) {
+                source.drain(source.shards.get(index));
+                source.shards.remove(index);
+            } else if (cover == Cover.SECOND_LOSS) {
+                source.drain(lost);
+                source.loseFrom(lost, offset, false);
+            }
             afterDisaster = true;
             IntStream.range(0, random.nextInt(40)).forEach(_ -> step(random.nextInt(32)));
             source.endMigration();
@@ -294,6 +318,7 @@ class FeedSimulationTest {
 
         /// Does what `FeedInput` does next. {@return whether there was something to do}
         private boolean follow(SimulatedSource.Shard shard) {
+            rules.onReports(source.reports());
             SlotSet slots = loading.remove(shard.id);
             if (slots != null) {
                 slots.forEach(slot ->
@@ -347,7 +372,7 @@ class FeedSimulationTest {
                     change.writes().forEach(write -> pending.add((Write.OnKeys) write));
                 }
             } else if (!mayProgress(rules.awaitedFeed(feed, mark))
-                    || (mode == Mode.LOSSY && random.nextInt(20) == 0)) {
+                    || (waitsTimeOut && random.nextInt(20) == 0)) {
                 rules.onState(feed, endOffset, FeedState.parse(mark.toString()));
             }
         }
@@ -443,10 +468,13 @@ class FeedSimulationTest {
         assertThat(questions).hasValueBetween(1, SEEDS - 1);
     }
 
-    @Test
-    void givenSlotsThatMigrateUnseen_whenTheirNewShardLosesThem_thenTheStandbyKeepsThemUntilTold() {
+    @ParameterizedTest
+    @EnumSource
+    void givenSlotsThatMigrateUnseen_whenTheirNewShardLosesThem_thenTheStandbyKeepsThemUntilTold(
+            Cover cover) {
         Seeds.forEach(
-                SEEDS, random -> new World(random, Mode.LOSSLESS).runIntoLossAfterMigrations());
+                SEEDS,
+                random -> new World(random, Mode.LOSSLESS).runIntoLossAfterMigrations(cover));
     }
 
     @Test

@@ -11,6 +11,7 @@ import dev.dunlin.base.feed.StandbyPosition;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -33,6 +34,9 @@ final class SimulatedSource {
         final List<Entry> log = new ArrayList<>();
         FeedState state;
         int backlogStart;
+
+        /// How far its clock is behind.
+        int slowBy;
 
         /// The replicas have at least so many records.
         private int replicated;
@@ -73,7 +77,9 @@ final class SimulatedSource {
         }
 
         private void store(FeedState changed) {
-            FeedState next = changed.notingBreaks(state, SlotSet.EMPTY, ++serial);
+            FeedState next =
+                    changed.notingBreaks(state, SlotSet.EMPTY, ++serial - slowBy)
+                            .notingArrivals(state, id, Map.of(), serial - slowBy);
             state =
                     state.owned().isEmpty()
                             ? next.beginningAt(new LogPosition(next.history(), log.size()))
@@ -215,6 +221,20 @@ final class SimulatedSource {
         }
     }
 
+    /// Migrates all slots of a shard to the others.
+    void drain(Shard shard) {
+        endMigration();
+        slotsOf(shard)
+                .forEach(slot -> {
+                    while (owners.get(slot).equals(shard)) {
+                        beginMigration(slot, anyShard());
+                        while (migration != null) {
+                            migrate();
+                        }
+                    }
+                });
+    }
+
     /// The shard that has not got the slot deletes its copy.
     void endMigration() {
         Migration ended = migration;
@@ -241,6 +261,7 @@ final class SimulatedSource {
         SlotSet slots = slotsOf(lost);
         int offset = Math.max(lost.replicated, lost.log.size() - records);
         var spare = new Shard(name());
+        spare.slowBy = lost.slowBy;
         shards.set(shards.indexOf(lost), spare);
         slots.forEach(slot -> {
             owners.set(slot, spare);

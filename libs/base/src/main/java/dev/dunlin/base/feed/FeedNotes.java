@@ -18,7 +18,8 @@ public record FeedNotes(
         Partner partner,
         PartnerAnswer answer,
         String claim,
-        List<SlotBreak> breaks) {
+        List<SlotBreak> breaks,
+        Arrivals arrivals) {
     static final FeedNotes NONE =
             new FeedNotes(
                     FollowerNote.NONE,
@@ -26,33 +27,47 @@ public record FeedNotes(
                     Partner.UNKNOWN,
                     PartnerAnswer.NOT_ASKED,
                     "",
-                    List.of());
+                    List.of(),
+                    Arrivals.NONE);
 
     /// Without its entry, a standby asks before it copies the slots.
     public static final int RECOVERED_MAX = 16;
 
     public FeedNotes withStandby(FollowerNote next) {
-        return new FeedNotes(next, recovered, partner, answer, claim, breaks);
+        return new FeedNotes(next, recovered, partner, answer, claim, breaks, arrivals);
     }
 
     public FeedNotes naming(Partner named) {
-        return new FeedNotes(standby, recovered, partner.merge(named), answer, claim, breaks);
+        return new FeedNotes(
+                standby, recovered, partner.merge(named), answer, claim, breaks, arrivals);
     }
 
     public FeedNotes answered(PartnerAnswer next) {
-        return new FeedNotes(standby, recovered, partner, answer.then(next), claim, breaks);
+        return new FeedNotes(
+                standby, recovered, partner, answer.then(next), claim, breaks, arrivals);
     }
 
     /// The first claim stays until the role changes.
     public FeedNotes claimedBy(String run) {
         return new FeedNotes(
-                standby, recovered, partner, answer, claim.isEmpty() ? run : claim, breaks);
+                standby,
+                recovered,
+                partner,
+                answer,
+                claim.isEmpty() ? run : claim,
+                breaks,
+                arrivals);
     }
 
     FeedNotes withBreak(SlotBreak next) {
         return next.slots().isEmpty()
                 ? this
-                : new FeedNotes(standby, recovered, partner, answer, claim, next.before(breaks));
+                : new FeedNotes(
+                        standby, recovered, partner, answer, claim, next.before(breaks), arrivals);
+    }
+
+    FeedNotes with(Arrivals next) {
+        return new FeedNotes(standby, recovered, partner, answer, claim, breaks, next);
     }
 
     /// {@return what stays valid when the role changes} The partner does so within its pair.
@@ -65,7 +80,8 @@ public record FeedNotes(
                         next.id().equals(before.id()) ? partner : Partner.UNKNOWN,
                         next.equals(Pairing.NONE) ? PartnerAnswer.ENDED : PartnerAnswer.NOT_ASKED,
                         "",
-                        breaks);
+                        breaks,
+                        arrivals);
     }
 
     /// {@return the notes after a recovery has loaded these copies}
@@ -83,7 +99,8 @@ public record FeedNotes(
                 partner,
                 answer,
                 claim,
-                breaks);
+                breaks,
+                arrivals);
     }
 
     static FeedNotes of(Fields fields) {
@@ -97,7 +114,8 @@ public record FeedNotes(
                         .flatMap(PartnerAnswer::parse)
                         .orElse(PartnerAnswer.NOT_ASKED),
                 fields.optional("claim").orElse(""),
-                fields.all("break", SlotBreak::parse));
+                fields.all("break", SlotBreak::parse),
+                Arrivals.of(fields));
     }
 
     private static FollowerNote parseStandby(String text) {
@@ -118,7 +136,8 @@ public record FeedNotes(
         if (!claim.isEmpty()) {
             fields.add("claim", claim);
         }
-        return fields.addAll("recovered", recovered, SlotOrigin::encode)
-                .addAll("break", breaks, SlotBreak::encode);
+        return arrivals.addTo(
+                fields.addAll("recovered", recovered, SlotOrigin::encode)
+                        .addAll("break", breaks, SlotBreak::encode));
     }
 }

@@ -6,6 +6,7 @@ import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.SlotSet;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -130,7 +131,40 @@ public record FeedState(
                         .withBreak(new SlotBreak(gained, unixMs, false)));
     }
 
-    private boolean continuesAutomatically(String earlier) {
+    /// {@return this state, with a [SlotArrival] for the slots that it has gained since the previous one}
+    ///
+    /// @param byKey the slots that need no handover, by the shard that has owned them
+    public FeedState notingArrivals(
+            FeedState previous, String shardId, Map<String, SlotSet> byKey, long unixMs) {
+        Arrivals next = notes.arrivals().inShard(shardId);
+        SlotSet gained = owned.minus(previous.owned);
+        for (FeedTransfer handover : handovers) {
+            if (!handover.feed().equals(id) && !handover.feed().isEmpty()) {
+                next =
+                        next.adding(
+                                gained.intersect(handover.slots()),
+                                handover.feed(),
+                                history,
+                                unixMs);
+            }
+        }
+        gained = gained.minus(handedOver());
+        for (var source : byKey.entrySet()) {
+            if (!source.getKey().equals(shardId)) {
+                next =
+                        next.adding(
+                                gained.intersect(source.getValue()),
+                                SlotArrival.byKeyFrom(source.getKey()),
+                                history,
+                                unixMs);
+            }
+            gained = gained.minus(source.getValue());
+        }
+        return noting(notes.with(next.adding(gained, SlotArrival.NOWHERE, history, unixMs)));
+    }
+
+    /// {@return whether only automatic failovers lie between an earlier history of this log and the present one}
+    public boolean continuesAutomatically(String earlier) {
         return earlier.equals(history)
                 || ancestors.stream()
                         .map(LogPosition::history)

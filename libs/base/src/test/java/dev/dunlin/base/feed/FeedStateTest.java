@@ -76,6 +76,27 @@ class FeedStateTest {
     }
 
     @Test
+    void
+            givenMoreArrivalsThanAStateHolds_whenTheClockGoesBack_thenEachSlotKeepsItsSourceAndOrder() {
+        FeedState state = FeedState.of("f", "h");
+        for (int slot = 0; slot <= 40; slot++) {
+            Map<String, SlotSet> byKey =
+                    Map.of("other", SlotSet.parse("1-39"), "own", SlotSet.of(40));
+            state =
+                    state.owning(state.owned().union(SlotSet.of(slot)), SlotSet.EMPTY)
+                            .notingArrivals(state, "own", byKey, 100 - slot);
+        }
+
+        Arrivals arrivals = FeedState.parse(state.encode()).notes().arrivals();
+        assertThat(arrivals.entries())
+                .hasSize(Arrivals.ENTRIES_MAX)
+                .startsWith(new SlotArrival(SlotSet.of(39), 139, "@other", "h"))
+                .endsWith(
+                        new SlotArrival(SlotSet.parse("1-25"), 125, "@other", "h"),
+                        new SlotArrival(SlotSet.of(0), 100, SlotArrival.NOWHERE, "h"));
+    }
+
+    @Test
     void givenMoreBreaksThanAStateHolds_whenStored_thenNoSlotGetsAnEarlierTime() {
         FeedState state = FeedState.of("f", "h");
         for (int slot = 1; slot <= 20; slot++) {
