@@ -267,7 +267,7 @@ public final class StandbyResults {
                 + """
                 Locks and idempotency keys may be among the missing writes, and fencing tokens may repeat.
                 The old cluster is not asked. Until it hears of this promotion, it accepts writes and passes the check /active.
-                So send no client there. It steps down when a follower reaches both clusters: with standby-remote-demotion no, only its own.\
+                So send no client there. It steps down when its own follower reaches both clusters.\
                 """;
     }
 

@@ -233,12 +233,10 @@ class PairMembersTest {
 
     @Test
     @Tag(Repetition.TAG)
-    void
-            givenTheSettingsOfTheManual_whenAPairFormsAndIsPromoted_thenOnlyItsOwnFollowerDemotesACluster()
-                    throws Exception {
-        Object[] settings = {"--standby-require-role", "yes", "--standby-remote-demotion", "no"};
-        TestServers east = cluster(settings).expectingDemotions();
-        TestServers west = cluster(settings);
+    void givenTheDefaults_whenAPairFormsAndIsPromoted_thenOnlyItsOwnFollowerDemotesACluster()
+            throws Exception {
+        TestServers east = cluster().expectingDemotions();
+        TestServers west = cluster();
         Background follower = follow(west, east);
         follower.await("it has a role", () -> east.run("INFO cluster").contains("role:active"));
         awaitPair(follower, west, east);
@@ -256,7 +254,7 @@ class PairMembersTest {
     @Tag(Repetition.TAG)
     void givenACloneOfTheStandbyThatFollows_whenItIsPromoted_thenProductionStaysActive()
             throws Exception {
-        TestServers east = cluster().expectingDemotions();
+        TestServers east = cluster("--standby-remote-demotion", "yes").expectingDemotions();
         TestServers west = cluster();
         Background follower = follow(west, east);
         awaitPair(follower, west, east);

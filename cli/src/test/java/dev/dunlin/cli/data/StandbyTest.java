@@ -251,6 +251,8 @@ class StandbyTest {
                 open.add(
                                 TestServers.ofOneShard(
                                         temp,
+                                        "--standby-remote-demotion",
+                                        "yes",
                                         "--tls-port",
                                         ports.get(0),
                                         tls.serverOptions(),

@@ -23,7 +23,6 @@ public final class HotSettings {
     private int replicasLagMaxSeconds;
     private boolean servesStaleData;
     private boolean replicaReadOnly;
-    private boolean requiresRole;
 
     public HotSettings(Settings settings) {
         this.settings = settings;
@@ -49,7 +48,6 @@ public final class HotSettings {
         replicasLagMaxSeconds = settings.get(Directives.MIN_REPLICAS_MAX_LAG);
         servesStaleData = settings.get(Directives.REPLICA_SERVE_STALE_DATA);
         replicaReadOnly = settings.get(Directives.REPLICA_READ_ONLY);
-        requiresRole = settings.get(Directives.STANDBY_REQUIRE_ROLE);
     }
 
     /// {@return longest argument in bytes (`proto-max-bulk-len`)}
@@ -95,10 +93,5 @@ public final class HotSettings {
     /// {@return `replica-read-only`}
     public boolean replicaReadOnly() {
         return replicaReadOnly;
-    }
-
-    /// {@return `standby-require-role`}
-    public boolean requiresRole() {
-        return requiresRole;
     }
 }

@@ -113,7 +113,7 @@ public final class ConfigRewrite {
             return;
         }
         rewritten.add(setting.name());
-        T value = settings.get(setting);
+        T value = settings.isImplied(setting) ? setting.defaultValue() : settings.get(setting);
         if (setting.equals(Directives.DIR)) {
             String directory =
                     Path.of(settings.get(Directives.DIR)).toAbsolutePath().normalize().toString();
@@ -122,7 +122,9 @@ public final class ConfigRewrite {
         }
         // Without its line, this directive does not mean the same as with its default value.
         boolean needed =
-                setting.equals(NetworkDirectives.CLUSTER_BUS_PROTECTED_MODE)
+                (setting.equals(NetworkDirectives.CLUSTER_BUS_PROTECTED_MODE)
+                                || setting.equals(Directives.STANDBY_REQUIRE_ROLE)
+                                || setting.equals(Directives.STANDBY_REMOTE_DEMOTION))
                         && settings.isExplicit(setting);
         for (FileLine line : setting.type().lines(setting.name(), value, setting.defaultValue())) {
             put(setting.name(), bytes(line.text()), line.forced() || needed);

@@ -256,11 +256,13 @@ public final class Directives {
     public static final Setting<Boolean> STANDBY_REQUIRE_ROLE = REPLICATION.mutable("standby-require-role",
             yesNo(), false,
             "whether an empty shard without a role refuses writes and fails `/active` until the other region has "
-                    + "answered, or until `clusterctl standby activate`. It implies `standby-ask-partner`");
+                    + "answered, or until `clusterctl standby activate`. It implies `standby-ask-partner`. "
+                    + "Unless you set it, it is `yes` while the cluster is in a pair");
     public static final Setting<Boolean> STANDBY_REMOTE_DEMOTION = REPLICATION.mutable("standby-remote-demotion",
             yesNo(), true,
             "whether the other region's follower may demote this cluster after a forced promotion. With `no`, only "
-                    + "its own follower does that, so a clone of the standby cannot");
+                    + "its own follower does that, so a clone of the standby cannot. "
+                    + "Unless you set it, it is `no` while the cluster is in a pair");
     public static final Setting<Integer> REPL_TIMEOUT = REPLICATION.mutable("repl-timeout", integer(1, MAX), 60,
             "seconds without traffic after which a replication link is closed");
     public static final Setting<Integer> REPL_PING_REPLICA_PERIOD = REPLICATION.mutable("repl-ping-replica-period", integer(1, MAX), 10,

@@ -30,6 +30,7 @@ public final class Settings {
     private final Map<Setting<?>, Object> values = new HashMap<>();
     private final Set<Setting<?>> inFile = new HashSet<>();
     private final Set<Setting<?>> changed = new HashSet<>();
+    private final Set<Setting<?>> implied = new HashSet<>();
     private final Map<Setting<?>, List<Runnable>> hooks = new HashMap<>();
     private final List<List<String>> users = new ArrayList<>();
     private final List<Renaming> renamings = new ArrayList<>();
@@ -64,6 +65,7 @@ public final class Settings {
         copy.values.putAll(values);
         copy.inFile.addAll(inFile);
         copy.changed.addAll(changed);
+        copy.implied.addAll(implied);
         copy.users.addAll(users);
         copy.renamings.addAll(renamings);
         copy.ignored.putAll(ignored);
@@ -115,6 +117,24 @@ public final class Settings {
     public <T> void set(Setting<T> setting, T value) {
         values.put(setting, value);
         changes++;
+    }
+
+    /// Sets a value that follows from the node's state, unless the directive [is explicit][#isExplicit]. It calls no hooks.
+    public <T> void imply(Setting<T> setting, T value) {
+        implied.add(setting);
+        if (!isExplicit(setting) && !get(setting).equals(value)) {
+            set(setting, value);
+        }
+    }
+
+    /// {@return whether the value is that of [#imply]} A file must not get it, because it would then count as chosen.
+    public boolean isImplied(Setting<?> setting) {
+        return implied.contains(setting) && !isExplicit(setting);
+    }
+
+    /// The last change has put back the value that the node was started with, which is no choice.
+    public void forgetChange(Setting<?> setting) {
+        changed.remove(setting);
     }
 
     /// {@return the directive of this name in any case, or null}

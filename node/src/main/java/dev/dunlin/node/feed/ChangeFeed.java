@@ -118,7 +118,7 @@ public final class ChangeFeed {
         this.settings = settings;
         this.host = host;
         this.random = random;
-        this.storedRole = new StoredRole(host::member, data);
+        this.storedRole = new StoredRole(host::member, data, settings);
     }
 
     /// {@return the command that logs a mark}
@@ -246,7 +246,7 @@ public final class ChangeFeed {
     /// A shard without slots needs no role. It gets that of the first migration's source.
     private boolean lacksRequiredRole() {
         if (data.state().pairing().role() != Pairing.Role.NONE
-                || !settings.get(Directives.STANDBY_REQUIRE_ROLE)
+                || !storedRole.isRequired()
                 || refusesWrites()) {
             return false;
         }

@@ -6,21 +6,27 @@ import dev.dunlin.base.feed.ClusterRole;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.Settings;
 import dev.dunlin.store.keyspace.FeedData;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the cluster's role in nodes.conf current, and makes it count for the node's data (ADR 71).
+/// Keeps the cluster's role in nodes.conf current, makes it count for the node's data, and gives a member of a pair its safe settings (ADR 71).
 ///
 /// Thread: owned by the node's loop. A change waits for the bus, which writes the file.
 final class StoredRole {
     private final Supplier<@Nullable ClusterMember> cluster;
     private final FeedData data;
+    private final Settings settings;
     private RoleRecord seen = RoleRecord.NONE;
+    private int settingsSeen = -1;
+    private boolean required;
 
-    StoredRole(Supplier<@Nullable ClusterMember> cluster, FeedData data) {
+    StoredRole(Supplier<@Nullable ClusterMember> cluster, FeedData data, Settings settings) {
         this.cluster = cluster;
         this.data = data;
+        this.settings = settings;
     }
 
     /// {@return the role that the bus has now} Each write asks, so that none passes between the node's start and its first tick.
@@ -31,8 +37,25 @@ final class StoredRole {
         if (now != seen) {
             seen = now;
             data.clusterRole(ClusterRole.of(now));
+            implySettings();
+        } else if (settingsSeen != settings.changes()) {
+            implySettings();
         }
         return data.clusterRole();
+    }
+
+    private void implySettings() {
+        boolean paired = data.clusterRole().pairing().role() != Pairing.Role.NONE;
+        settings.imply(Directives.STANDBY_REQUIRE_ROLE, paired);
+        settings.imply(Directives.STANDBY_REMOTE_DEMOTION, !paired);
+        required = settings.get(Directives.STANDBY_REQUIRE_ROLE);
+        settingsSeen = settings.changes();
+    }
+
+    /// {@return `standby-require-role`}
+    boolean isRequired() {
+        var _ = refresh();
+        return required;
     }
 
     /// A command is about to change the role of this node's shard.

@@ -92,7 +92,8 @@ final class RestartRules {
     private static boolean differs(Setting<?> setting, Settings now, Settings next) {
         return setting.equals(Directives.DIR)
                 ? !now.hasDirOf(next)
-                : !now.text(setting).equals(next.text(setting));
+                : !now.text(setting).equals(next.text(setting))
+                        && (!now.isImplied(setting) || next.isExplicit(setting));
     }
 
     /// One password in common is enough, because a rotation adds and removes others.

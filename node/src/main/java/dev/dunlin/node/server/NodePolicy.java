@@ -97,7 +97,7 @@ final class NodePolicy implements NodeState, PrimaryPort.Host {
 
     @Override
     public boolean awaitsRole() {
-        return parts.hotSettings.requiresRole() && parts.changeFeed.awaitsRole();
+        return parts.changeFeed.awaitsRole();
     }
 
     @Override

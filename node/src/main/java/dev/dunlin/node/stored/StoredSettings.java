@@ -101,6 +101,10 @@ final class StoredSettings {
             throw new ConfigurationRefused(
                     new ConfigItem(ConfigItem.Kind.SETTING, e.change().name()), e.reason());
         }
+        changes.stream()
+                .filter(change ->
+                        removed.contains(new ConfigItem(ConfigItem.Kind.SETTING, change.name())))
+                .forEach(change -> target.forgetChange(change.setting()));
         return undo;
     }
 

@@ -32,15 +32,19 @@ public final class SharedSettings {
                     "proto-max-bulk-len",
                     "busy-reply-threshold");
 
+    /// Each node derives these from its cluster's role. A copy to a new node would count as chosen, and so outlast the pair.
+    private static final Set<String> OF_A_PAIR =
+            Set.of("standby-require-role", "standby-remote-demotion");
+
     private SharedSettings() {}
 
     public static boolean isShared(String name) {
-        return !PER_NODE.matcher(name).matches();
+        return !PER_NODE.matcher(name).matches() && !OF_A_PAIR.contains(name);
     }
 
     /// {@return whether the stored configuration may have the directive} Nodes may differ in `maxclients`, but need not.
     public static boolean isStorable(String name) {
-        return isShared(name) || name.equals("maxclients");
+        return isShared(name) || name.equals("maxclients") || OF_A_PAIR.contains(name);
     }
 
     /// {@return whether the directive is also copied between different programs or releases}

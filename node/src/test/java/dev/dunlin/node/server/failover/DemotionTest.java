@@ -93,6 +93,27 @@ class DemotionTest {
         }
     }
 
+    @Test
+    void givenAnActiveCluster_whenItRestartsEmpty_thenItHasTheSafeSettingsUntilThePairEnds(
+            @TempDir Path dir) throws Exception {
+        try (Node node = withId(dir)) {
+            assertThat(line(node, "STANDBY PAIR p,active,1,false")).isEqualTo("+OK");
+        }
+
+        try (Node node = withId(dir)) {
+            assertThat(line(node, "SET a 1")).startsWith("-READONLY This shard has no role");
+            assertThat(line(node, "CONFIG GET standby-remote-demotion")).contains("$no");
+            assertThat(line(node, "STANDBY PAIR ,none,0,false ANSWER ended")).isEqualTo("+OK");
+            assertThat(line(node, "CONFIG GET standby-remote-demotion")).contains("$yes");
+            assertThat(line(node, "CONFIG GET standby-require-role")).contains("$no");
+            assertThat(line(node, "STANDBY PAIR q,active,1,false")).isEqualTo("+OK");
+        }
+
+        try (Node node = withId(dir, "standby-require-role no")) {
+            assertThat(line(node, "SET a 1")).as("a chosen value stays").isEqualTo("+OK");
+        }
+    }
+
     /// Starts or restarts a cluster of one node that saves no data by itself.
     private static Node withId(Path dir, String... directives) throws Exception {
         Node node = TestNodes.withAllSlots(dir, "save", "", List.of(directives));
