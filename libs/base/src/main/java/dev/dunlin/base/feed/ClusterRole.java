@@ -30,8 +30,17 @@ public record ClusterRole(long term, Pairing pairing) {
                 : new RoleRecord(
                         term,
                         pairing.generation(),
-                        pairing.role().ordinal(),
+                        step(),
                         pairing.encode().replace(',', ':'));
+    }
+
+    private int step() {
+        return switch (pairing.role()) {
+            case NONE -> 0;
+            case ACTIVE -> 1;
+            case DEMOTED -> 2;
+            case STANDBY -> 3;
+        };
     }
 
     /// {@return the newer of the two}
