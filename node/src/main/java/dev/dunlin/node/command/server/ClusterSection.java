@@ -7,6 +7,7 @@ import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.LocalNode;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.base.discovery.PortRules;
+import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.base.feed.FeedStatus;
 import dev.dunlin.node.acl.LoginInfo;
 import dev.dunlin.node.backup.ServiceReports;
@@ -114,8 +115,9 @@ public final class ClusterSection {
     }
 
     public static FeedStatus feed(CommandContext ctx) {
+        FeedState state = ctx.keyspace().feed().state();
         return FeedStatus.of(
-                ctx.keyspace().feed().state(),
+                state.paired(ctx.keyspace().feed().clusterRole().enforcedOn(state.pairing())),
                 ctx.keyspace().feed().position(),
                 ctx.services().exactTime().toEpochMilli(),
                 ChangeFeed.asksPartner(ctx.services().settings()));
