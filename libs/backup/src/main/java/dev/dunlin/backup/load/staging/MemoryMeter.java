@@ -11,6 +11,7 @@ import dev.dunlin.backup.load.write.Output;
 import dev.dunlin.backup.load.write.Pipelines;
 import dev.dunlin.backup.load.write.Target;
 import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
@@ -18,6 +19,7 @@ import dev.dunlin.base.cluster.NodeMemory;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.formats.rdb.RdbRecord;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -33,6 +35,9 @@ public final class MemoryMeter {
 
     /// The node is asked for its memory whenever it has got this share of a part, in bytes of commands.
     private static final int CHECKS_IN_PART = 16;
+
+    private static final Duration FREEING_MAX = Duration.ofMinutes(2);
+    private static final Duration POLL_PERIOD = Duration.ofMillis(5);
 
     /// The directives that decide how a value is stored.
     private static final Pattern ENCODING =
@@ -89,6 +94,21 @@ public final class MemoryMeter {
         }
     }
 
+    /// Even after FLUSHALL SYNC, the node frees collections in slices, and they would count for the next part.
+    private void empty() throws IOException {
+        node.flush();
+        long beganNs = System.nanoTime();
+        while (node.sum(info -> info.number("lazyfree_pending_objects")) > 0) {
+            if (System.nanoTime() - beganNs > FREEING_MAX.toNanos()) {
+                throw new BackupException(
+                        BackupException.Kind.FAILED,
+                        "the temporary node has not freed its memory in time",
+                        "repeat the command when CPU time is free");
+            }
+            Parallel.pause(POLL_PERIOD);
+        }
+    }
+
     private NodeMemory memory() throws IOException {
         return NodeMemory.of(node.servers().info(node.shards().getFirst()).fields());
     }
@@ -126,7 +146,7 @@ public final class MemoryMeter {
 
         void endPart() throws IOException {
             totalBytes += usedBytes();
-            node.flush();
+            empty();
         }
 
         @Override
