@@ -18,6 +18,7 @@ import dev.dunlin.clusterbus.model.ClusterHealth;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeView;
+import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.clusterbus.model.WriteLeaseView;
 import dev.dunlin.clusterbus.store.NodesConfException;
 import dev.dunlin.clusterbus.transport.BusTransport;
@@ -64,6 +65,9 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
 
         /// This replica was told to leave its shard. It is about to become a primary, but replaces none.
         void leftShard();
+
+        /// {@return whether this replica has a whole data set of its shard, however old}
+        boolean hasWholeDataSet(ClusterView view);
 
         /// This replica was told to take over, and waits until it has everything that its primary wrote.
         void takingOver(ClusterCommand.FailoverMode mode);
@@ -244,6 +248,16 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
             moves.put(slot, ++lastMove);
         }
         return result;
+    }
+
+    /// {@return whether a forced failover would replace the shard's data with a part of it, or with none} In lossless mode, the
+    /// in-sync set decides that.
+    public boolean lacksDataToLead() {
+        ClusterView now = view();
+        ShardRecord record = now.inSync().record();
+        return !now.isPrimary()
+                && (record == null || !record.lossless())
+                && !orders.hasWholeDataSet(now);
     }
 
     /// {@return how redirects refer to nodes}

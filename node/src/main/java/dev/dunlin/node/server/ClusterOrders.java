@@ -400,6 +400,20 @@ final class ClusterOrders implements ClusterMember.Orders {
     }
 
     @Override
+    public boolean hasWholeDataSet(ClusterView view) {
+        ShardId shard = view.me().shardId();
+        return switch (link()) {
+            case UP, DOWN -> true;
+            case NO_DATA -> false;
+            // The node may have restarted during its first sync, or not have begun to replicate.
+            case NEVER_SYNCED ->
+                    (replication.log().offset() > 0 || !keyspace.isEmpty())
+                            && (shard == null
+                                    || !replication.historyId().stamp().isForeignTo(shard));
+        };
+    }
+
+    @Override
     public void takingOver(ClusterCommand.FailoverMode mode) {
         observation
                 .promotions()

@@ -99,7 +99,8 @@ final class RecoverySteps {
                     // During a switch of the durability, the shard has a record, and refuses a
                     // takeover.
                     if (!DurabilityStatus.of(context.client().info(address)).hasRecord()) {
-                        context.client().failover(address, NodeClient.FailoverMode.TAKEOVER);
+                        LastResortFailover.send(
+                                context.client(), address, NodeClient.FailoverMode.TAKEOVER);
                     } else if (durability.isDue()) {
                         context.client().acceptLoss(address);
                     }

@@ -479,12 +479,16 @@ final class StepRunner {
                         if (lag != null) {
                             return lag;
                         }
-                        context.client()
-                                .failover(
-                                        step.replica().address(),
-                                        forced
-                                                ? NodeClient.FailoverMode.FORCE
-                                                : NodeClient.FailoverMode.COORDINATED);
+                        NodeClient.FailoverMode mode =
+                                forced
+                                        ? NodeClient.FailoverMode.FORCE
+                                        : NodeClient.FailoverMode.COORDINATED;
+                        if (forced && !step.primaryAnswered()) {
+                            LastResortFailover.send(
+                                    context.client(), step.replica().address(), mode);
+                        } else {
+                            context.client().failover(step.replica().address(), mode);
+                        }
                         askedNs[0] = nowNs;
                     }
                     return "the replica has not taken over yet";

@@ -54,6 +54,12 @@ public final class ClusterCommands {
     private static final RespError SHUTTING_DOWN =
             RespError.of("ERR This node is shutting down and cannot take over");
 
+    private static final RespError NO_DATA_SET =
+            RespError.of(
+                    "ERR This replica has no complete data set, so a failover would lose the shard's data."
+                            + " Wait until it has synced, or promote another replica."
+                            + " If no other node has the data, run clusterctl recover, or add ACCEPT-LOSS to this command");
+
     private ClusterCommands() {}
 
     /// {@return the family's rows, fresh for each node because a row counts its calls}
@@ -261,18 +267,23 @@ public final class ClusterCommands {
     }
 
     private static void failover(CommandContext ctx, Args args, ReplyWriter reply) {
+        boolean acceptsLoss = args.count() == 4 && args.is(3, "accept-loss");
+        boolean hasMode = args.count() == 3 || acceptsLoss;
         FailoverMode mode;
         if (args.count() == 2) {
             mode = FailoverMode.COORDINATED;
-        } else if (args.count() == 3 && args.is(2, "force")) {
+        } else if (hasMode && args.is(2, "force")) {
             mode = FailoverMode.FORCE;
-        } else if (args.count() == 3 && args.is(2, "takeover")) {
+        } else if (hasMode && args.is(2, "takeover")) {
             mode = FailoverMode.TAKEOVER;
         } else {
             throw new CommandException(RespError.SYNTAX);
         }
         if (ctx.services().shutdown().isUnderWay()) {
             throw new CommandException(SHUTTING_DOWN);
+        }
+        if (mode != FailoverMode.COORDINATED && !acceptsLoss && member(ctx).lacksDataToLead()) {
+            throw new CommandException(NO_DATA_SET);
         }
         execute(ctx, new ClusterCommand.Failover(mode), reply);
     }

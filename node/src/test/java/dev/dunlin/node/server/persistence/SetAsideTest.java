@@ -331,6 +331,25 @@ class SetAsideTest {
     }
 
     @Test
+    void givenAReplicaBeforeTheEndOfItsFirstSync_whenAFailoverIsForced_thenItRefuses()
+            throws Exception {
+        Node primary = start(dir.resolve("primary"), member(), "repl-diskless-sync-delay 3600");
+        Node replica = start(dir.resolve("replica"), (Object[]) member());
+        line(primary, "CLUSTER ADDSLOTSRANGE 0 16383");
+        TestNodes.meet(List.of(primary, replica));
+        TestNodes.beginToReplicate(replica, primary);
+
+        for (String mode : List.of("FORCE", "TAKEOVER")) {
+            assertThat(line(replica, "CLUSTER FAILOVER " + mode))
+                    .contains("no complete data set", "clusterctl recover");
+        }
+
+        line(primary, "CONFIG SET repl-diskless-sync-delay 0");
+        TestNodes.awaitLink(replica);
+        assertThat(line(replica, "CLUSTER FAILOVER FORCE")).isEqualTo("+OK");
+    }
+
+    @Test
     void givenAReplica_whenItGetsFullSyncs_thenOnlyADamagedDumpIsSetAside() throws Exception {
         String[] ofReplica = member();
         Path home = dir.resolve("replica");
@@ -385,7 +404,8 @@ class SetAsideTest {
         TestNodes.awaitInfo(damaged, "set_aside_in_progress", "0");
 
         assertThat(info(damaged, "file_awaiting_repair")).isEqualTo("0");
-        assertThat(line(damaged, "CLUSTER FAILOVER TAKEOVER")).isEqualTo("+OK");
+        assertThat(line(damaged, "CLUSTER FAILOVER TAKEOVER")).contains("no complete data set");
+        assertThat(line(damaged, "CLUSTER FAILOVER TAKEOVER ACCEPT-LOSS")).isEqualTo("+OK");
         Await.until("it serves", () -> line(damaged, "SET new 1").equals("+OK"));
         assertThat(copies(damaged))
                 .map(SetAsideCopy::reason)
