@@ -84,7 +84,8 @@ class EnvironmentTest {
 
     @Test
     void givenAnUnpackedTarball_whenUpWouldPutNewDataInside_thenItIsRefused() throws Exception {
-        Path home = Files.createDirectories(temp.resolve("dunlin/lib")).getParent();
+        Path home = temp.resolve("dunlin");
+        Files.createDirectories(home.resolve("lib"));
         Files.createFile(home.resolve("lib/SHA256SUMS"));
         Path link = Files.createSymbolicLink(temp.resolve("link"), home);
         // Without the refusal, this fails for its ports, and still starts nothing.
