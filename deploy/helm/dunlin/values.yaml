@@ -260,8 +260,8 @@ standby:
   # -- After a forced promotion of the other cluster: a Job saves this one in the directory `rejoin` of the place under `backup`, and makes it the standby. Unset it afterwards.
   rejoin: false
 
-# Each of these two makes a Job that runs once. Empty the value afterwards: Kubernetes refuses upgrades that change a Job, and Helm runs a
-# deleted one again.
+# Each of these two makes a Job that runs once. Empty the value afterwards, because Kubernetes refuses upgrades that change a Job. If a Job is
+# recreated, for example by a rollback, it fails and loads nothing.
 restore:
   # -- Name of the backup to restore from the place under `backup`, or `newest`.
   backup: ""
@@ -271,10 +271,14 @@ restore:
   archiveDirectory: ""
   # -- Further options of `clusterctl restore`. A cluster that has keys is refused without [--merge] or [--flush, --yes].
   args: []
+  # -- Raise it to run the same restore again.
+  attempt: 1
 
 import:
   # -- Arguments of `clusterctl import`, such as [--from=redis.old:6379, --follow] or [/files/dump.rdb].
   args: []
+  # -- Raise it to run the same import again.
+  attempt: 1
   # -- A PersistentVolumeClaim that appears as /files.
   existingClaim: ""
   # -- A Secret that appears as /etc/peer, for options such as --from-password-file=/etc/peer/password.

@@ -37,7 +37,7 @@
 The pod that runs clusterctl's `command` with `args`. It gets the `claim` as /backups or /files, the `secret` as /etc/peer, and the Secret `link`
 as /etc/link. With `noStore`, it has no access to the backups. `options` become the file /etc/options/all, for `kubectl exec`.
 `values` has its labels, annotations, affinity and scratch volume; the default is the section `backup`. A follower has
-`readiness`, which is the health check that makes its pod ready.
+`readiness`, which is the health check that makes its pod ready. A restore or import has its identity in `job`.
 */}}
 {{- define "dunlin.dataPod" -}}
 {{- $root := .root -}}
@@ -108,13 +108,20 @@ spec:
         {{- with include "dunlin.loginArgs" $root | trim }}
         {{- . | nindent 8 }}
         {{- end }}
-      {{- if $s3.url }}
-      {{- with $s3.existingSecret }}
+      {{- with $storeKeys }}
       envFrom:
         - secretRef:
             name: {{ . | quote }}
       {{- end }}
+      {{- if or $s3.url .job }}
       env:
+      {{- end }}
+      {{- with .job }}
+        # The cluster records it, so that a recreated Job does not load again.
+        - name: DUNLIN_JOB
+          value: {{ . | quote }}
+      {{- end }}
+      {{- if $s3.url }}
         - name: AWS_REGION
           value: {{ $s3.region | default "us-east-1" | quote }}
         {{- if $storeKeys }}
@@ -276,12 +283,38 @@ spec:
         {{- include "dunlin.dataPod" . | nindent 8 }}
 {{- end -}}
 
-{{/* A Job with that pod, and its disruption budget. Its name depends on its arguments alone, so that no other change of the release runs it again. */}}
+{{/*
+A Job with that pod, and its disruption budget. Its name depends on its arguments and its attempt alone, so that no other change of the release
+runs it again.
+
+A restore or import refuses to run twice under one identity. That contains the revision which first asked for the Job: a deleted Job and a
+rollback get the same identity again, but values that are cleared and set again get a new one.
+*/}}
 {{- define "dunlin.dataJob" -}}
+{{- $loads := has .command (list "restore" "import") -}}
+{{- $attempt := ternary (get .root.Values .command) dict $loads | default dict | dig "attempt" 1 | int -}}
+{{- $hashed := eq $attempt 1 | ternary .args (append .args $attempt) -}}
+{{- $name := printf "%s-%s-%s" (include "dunlin.fullname" .root) (.component | default .command) (toJson $hashed | sha256sum | trunc 6) -}}
+{{- $pod := . -}}
+{{- if $loads -}}
+{{- $revision := lookup "v1" "ConfigMap" .root.Release.Namespace $name | default dict | dig "data" "revision" (toString .root.Release.Revision) -}}
+{{- $pod = merge (dict "job" (printf "job/%s.%s" $name $revision)) . -}}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $name }}
+  namespace: {{ .root.Release.Namespace }}
+  labels:
+    {{- include "dunlin.labels" .root | nindent 4 }}
+    app.kubernetes.io/component: {{ .command }}
+data:
+  revision: {{ quote $revision }}
+---
+{{ end -}}
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ include "dunlin.fullname" .root }}-{{ .component | default .command }}-{{ toJson .args | sha256sum | trunc 6 }}
+  name: {{ $name }}
   namespace: {{ .root.Release.Namespace }}
   labels:
     {{- include "dunlin.labels" .root | nindent 4 }}
@@ -292,7 +325,7 @@ spec:
   # Without this, a deleted pod counts as failed at once, even if `import --follow` then finishes with status 0.
   podReplacementPolicy: Failed
   template:
-    {{- include "dunlin.dataPod" . | nindent 4 }}
+    {{- include "dunlin.dataPod" $pod | nindent 4 }}
 {{- if .root.Values.pdb.enabled }}
 {{- $component := .component | default .command }}
 ---

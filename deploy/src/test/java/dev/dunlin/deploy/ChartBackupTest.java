@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// The CronJob that backs up, and the Jobs that restore and import.
@@ -68,6 +69,40 @@ class ChartBackupTest {
                 .doesNotContain("--flush");
         assertThat(job(helm.set("image.tag", "next")).getMetadata().getName())
                 .isEqualTo(job.getMetadata().getName());
+    }
+
+    @Test
+    void
+            givenARestoreOfAnEarlierRevision_whenItsJobIsRecreated_thenOnlyANewAttemptHasANewIdentity() {
+        var helm =
+                Chart.helm("default.yaml")
+                        .set("backup.s3.url", "s3://safe")
+                        .set("restore.backup", "newest");
+        String name = job(helm).getMetadata().getName();
+        Map<String, String> stored = helm.render().stored();
+        stored.replaceAll((_, json) -> json.replace("\"revision\":\"1\"", "\"revision\":\"7\""));
+
+        assertThat(identity(helm.given(stored))).isEqualTo("job/" + name + ".7");
+        assertThat(identity(helm.set("restore.attempt", 2)))
+                .startsWith("job/")
+                .doesNotContain(name);
+        assertThat(identity(Chart.helm("default.yaml").set("import.args[0]", "/files/dump.rdb")))
+                .startsWith("job/orders-db-dunlin-import-");
+    }
+
+    private static String identity(HelmTemplate helm) {
+        return job(helm)
+                .getSpec()
+                .getTemplate()
+                .getSpec()
+                .getContainers()
+                .getFirst()
+                .getEnv()
+                .stream()
+                .filter(variable -> variable.getName().equals("DUNLIN_JOB"))
+                .findFirst()
+                .orElseThrow()
+                .getValue();
     }
 
     @Test

@@ -38,6 +38,7 @@ public final class Preview implements Approval {
     private final boolean dryRun;
     private final @Nullable Question question;
     private final DataRun run;
+    private String caller = System.getProperty("user.name", "?");
     private @Nullable PreviewView shown;
 
     public Preview(
@@ -69,6 +70,12 @@ public final class Preview implements Approval {
         this.run = run;
     }
 
+    /// {@return this preview, whose load the nodes record under `name` instead of the user's account}
+    public Preview calledBy(String name) {
+        caller = name;
+        return this;
+    }
+
     @Override
     public Source source() {
         return new Source(
@@ -77,7 +84,7 @@ public final class Preview implements Approval {
                     case FILE, SERVER, FOLLOWED_SERVER -> Command.IMPORT;
                     case SET_ASIDE -> Command.MERGE;
                 },
-                System.getProperty("user.name", "?"),
+                caller,
                 source.name(),
                 source.time());
     }

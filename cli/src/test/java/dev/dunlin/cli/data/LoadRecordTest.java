@@ -3,9 +3,12 @@ package dev.dunlin.cli.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.backup.load.JobGuard;
 import dev.dunlin.base.cluster.LoadReport;
 import dev.dunlin.base.cluster.LoadReport.Action;
 import dev.dunlin.base.cluster.LoadReport.State;
+import dev.dunlin.cli.Cli;
+import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
@@ -52,6 +55,24 @@ class LoadRecordTest {
         assertThat(load.subject().caller()).isEqualTo(System.getProperty("user.name"));
         assertThat(load.subject().source()).startsWith(place.toString());
         assertThat(load.subject().slots()).isEqualTo("0-5460");
+    }
+
+    @Test
+    void givenAJobThatHasRestored_whenItIsRecreated_thenNewerKeysStay() throws Exception {
+        String[] restore = {
+            "restore", place.toString(), "--flush", "--yes", "--seed", shop.address()
+        };
+        Cli job = new Cli(temp).with(JobGuard.VARIABLE, "job/shop-restore-abcdef.1");
+        assertThat(job.run(restore).status()).isZero();
+        List<LoadReport> once = shop.loads();
+
+        Cli.Result again = job.run(restore);
+
+        assertThat(again.status()).isEqualTo(ExitCode.PRECONDITION.status());
+        assertThat(again.err()).contains("this Job has already run", "restore.attempt");
+        assertThat(shop.loads()).isEqualTo(once);
+        assertThat(job.with(JobGuard.VARIABLE, "job/shop-restore-abcdef.3").run(restore).status())
+                .isZero();
     }
 
     @Test

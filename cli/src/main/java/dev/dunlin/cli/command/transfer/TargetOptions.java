@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.transfer;
 
+import dev.dunlin.backup.load.JobGuard;
 import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.model.ChosenSlots;
 import dev.dunlin.backup.load.model.KeyPattern;
@@ -120,9 +121,17 @@ public final class TargetOptions {
                         skipMemoryCheck,
                         dryRun,
                         acceptsNewerVersions());
+        if (!job(session).isEmpty()) {
+            JobGuard.requireFirstRun(job(session), cluster.servers(session, run), run.progress());
+        }
         var load = new Load(cluster.servers(session, run), options, staging, run.progress());
         run.stateNow(() -> Results.stateOf(load, stateBefore));
         return load;
+    }
+
+    /// {@return the identity of the chart's Job that runs this command, or an empty string}
+    private static String job(Session session) {
+        return session.environment().variable(JobGuard.VARIABLE);
     }
 
     public boolean acceptsNewerVersions() {
@@ -135,12 +144,14 @@ public final class TargetOptions {
 
     public Preview preview(LoadSource source, Session session, DataOptions cluster, DataRun run)
             throws IOException {
-        return new Preview(
-                source,
-                cluster.servers(session, run),
-                dryRun,
-                new Preview.Question(
-                        session.terminal(), Preview.Rule.BEFORE_A_LOSS, yes, stateBefore),
-                run);
+        var preview =
+                new Preview(
+                        source,
+                        cluster.servers(session, run),
+                        dryRun,
+                        new Preview.Question(
+                                session.terminal(), Preview.Rule.BEFORE_A_LOSS, yes, stateBefore),
+                        run);
+        return job(session).isEmpty() ? preview : preview.calledBy(job(session));
     }
 }
