@@ -50,7 +50,8 @@ final class DataFaults {
                 "import " + name,
                 () -> {
                     Result result =
-                            operator.attempt(IMPORT, file, "--merge", "--wait", WAIT_SECONDS);
+                            operator.attempt(
+                                    IMPORT, file, "--merge", "--yes", "--wait", WAIT_SECONDS);
                     // In other modes a failover may lose what was imported.
                     if (context.admin.isLossless()) {
                         operator.note(result, new Item(Item.Kind.FUNCTION, name), code);

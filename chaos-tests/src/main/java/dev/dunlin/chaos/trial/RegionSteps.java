@@ -125,7 +125,7 @@ record RegionSteps(Region east, Region west, Consumer<String> story) {
         require("the mistake", each(east, "DEL", "order", "1") && each(east, "DEL", "cart", "1"));
         write(east, "later");
         awaitArchived();
-        east.set("restore.toTime=" + before + ",restore.args={--match=order:*,--merge}");
+        east.set("restore.toTime=" + before + ",restore.args={--match=order:*,--merge,--yes}");
         story.accept(east.log("restore"));
         east.set("restore.toTime=");
         for (Region region : List.of(east, west)) {

@@ -181,7 +181,7 @@ class BackupConfigurationTest {
                 .contains("configuration does not have the checksum");
         Files.delete(file);
         assertThat(cluster.clusterctl(0, "backup", place, "--list")).contains("damaged");
-        cluster.clusterctl(0, "restore", place, "--merge");
+        cluster.clusterctl(0, "restore", place, "--merge", "--yes");
     }
 
     private static int call(String answer, String words) {

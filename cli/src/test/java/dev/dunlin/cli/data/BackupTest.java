@@ -199,7 +199,7 @@ class BackupTest {
             node.call("EVAL", fill, 1, "{a}", 270, 100_000);
             node.call("EVAL", fill, 1, "{b}", 20_000, 1);
             node.clusterctl(4, "restore", place, "--slots", "3300", "--yes");
-            node.clusterctl(4, "restore", place, "--merge");
+            node.clusterctl(4, "restore", place, "--merge", "--yes");
             node.clusterctl(4, "restore", place, "--only-missing");
             assertThat(node.run("DBSIZE")).isEqualTo("20270");
 
@@ -244,7 +244,7 @@ class BackupTest {
                     .contains("will be a full cache");
             assertThat(Long.parseLong(node.each("DBSIZE").getFirst())).isGreaterThan(30_000);
 
-            assertThat(node.clusterctl(4, "restore", place, "--merge"))
+            assertThat(node.clusterctl(4, "restore", place, "--merge", "--yes"))
                     .contains("not enough memory");
             node.each("CONFIG", "SET", "maxmemory", "24mb");
             assertThat(node.clusterctl(4, "restore", place, "--flush", "--yes"))
@@ -423,7 +423,7 @@ class BackupTest {
         five.clusterctl(10, "restore", place, "--flush");
         five.clusterctl(0, "restore", place, "--flush", "--yes", "--dry-run");
         assertThat(five.run("LRANGE list 0 -1")).isEqualTo("b");
-        five.clusterctl(0, "restore", place, "--merge");
+        five.clusterctl(0, "restore", place, "--merge", "--yes");
         assertThat(five.run("LRANGE list 0 -1")).isEqualTo("a");
         assertThat(five.contents()).containsKey("mine");
         five.clusterctl(0, "restore", place, "--flush", "--yes");

@@ -136,7 +136,7 @@ class ImportCheckTest {
         assertThat(target.clusterctl(4, "import", redis)).contains("rdb-version-check relaxed");
         target.clusterctl(0, "import", redis, "--rdb-version-check", "relaxed");
         target.run("CONFIG SET rdb-version-check relaxed");
-        target.clusterctl(0, "import", valkey, "--merge");
+        target.clusterctl(0, "import", valkey, "--merge", "--yes");
         assertThat(
                         target.clusterctl(
                                 4,
@@ -175,7 +175,8 @@ class ImportCheckTest {
                                 1,
                                 "import",
                                 log("MULTI", "SET x 1", "LPUSH a 1", "EXEC"),
-                                "--merge"))
+                                "--merge",
+                                "--yes"))
                 .contains("WRONGTYPE");
     }
 }

@@ -246,7 +246,7 @@ class ImportHostedTest {
         importer.close();
         target.empty();
         Path place = temp.resolve("backups");
-        Object[] merge = {"import", "--from", target.address(), "--merge"};
+        Object[] merge = {"import", "--from", target.address(), "--merge", "--yes"};
 
         assertThat(source.clusterctl(4, merge)).contains("--release-times", "shifted-ttls");
         assertThat(scan(4, source.address())).contains("--release-times", "\"session\"");

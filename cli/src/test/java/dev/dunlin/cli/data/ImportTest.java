@@ -252,7 +252,13 @@ class ImportTest {
     })
     void givenACommandThatCannotBeReplayed_whenImported_thenNothingIsWritten(
             String command, String why) throws IOException {
-        assertThat(target.clusterctl(4, "import", log("SET a 1", command, "SET c 1"), "--merge"))
+        assertThat(
+                        target.clusterctl(
+                                4,
+                                "import",
+                                log("SET a 1", command, "SET c 1"),
+                                "--merge",
+                                "--yes"))
                 .contains(why);
         assertThat(target.contents()).isEmpty();
     }
@@ -275,7 +281,8 @@ class ImportTest {
         assertThat(target.run("JSON.GET b")).isEqualTo("[3]");
         assertThat(target.run("EXPIRETIME a")).isEqualTo(expiry);
         Files.writeString(log, RespClient.request("JSON.CLEAR", "b"), StandardOpenOption.APPEND);
-        target.clusterctl(statusOfClear, "import", log, "--merge", "--accept", "json-results");
+        target.clusterctl(
+                statusOfClear, "import", log, "--merge", "--yes", "--accept", "json-results");
     }
 
     @ParameterizedTest
@@ -424,10 +431,11 @@ class ImportTest {
                 .contains("not enough memory");
         assertThat(small.clusterctl(4, "import", dump, "--flush", "--yes"))
                 .contains("4.0 MiB", "nothing was changed");
-        assertThat(small.clusterctl(4, "import", dump, "--merge")).contains("nothing was changed");
+        assertThat(small.clusterctl(4, "import", dump, "--merge", "--yes"))
+                .contains("nothing was changed");
         assertThat(small.run("GET precious")).isEqualTo("1");
 
-        assertThat(small.clusterctl(5, "import", dump, "--merge", "--skip-memory-check"))
+        assertThat(small.clusterctl(5, "import", dump, "--merge", "--yes", "--skip-memory-check"))
                 .contains("warning: the data may not fit", "has evicted");
         small.run("CONFIG SET maxmemory 12mb");
         small.clusterctl(0, "import", dump, "--flush", "--yes");

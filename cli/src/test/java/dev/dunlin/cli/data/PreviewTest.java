@@ -118,7 +118,7 @@ class PreviewTest {
     }
 
     @Test
-    void givenAMerge_whenItWouldOverwrite_thenOnlyATerminalIsAsked() throws Exception {
+    void givenAMerge_whenItWouldOverwrite_thenItNeedsConfirmation() throws Exception {
         for (Object command :
                 List.of(
                         List.of("restore", place),
@@ -131,9 +131,10 @@ class PreviewTest {
                                     Programs.words(command, "--merge", "--seed", other.address()));
             assertThat(declined.status()).as(declined.err()).isEqualTo(10);
         }
+        assertThat(other.clusterctl(10, "restore", place, "--merge")).contains("--yes");
         assertThat(other.run("GET order")).isEqualTo("paid");
 
-        other.clusterctl(0, "restore", place, "--merge");
+        other.clusterctl(0, "restore", place, "--merge", "--yes");
 
         assertThat(other.run("GET order")).isEqualTo("open");
     }
@@ -182,7 +183,7 @@ class PreviewTest {
 
         assertThat(declined.status()).as(declined.err()).isEqualTo(10);
         assertThat(declined.err()).contains("not confirmed").doesNotContain("--yes");
-        assertThat(shop.clusterctl(0, "restore", foreign, "--only-missing"))
+        assertThat(shop.clusterctl(0, "restore", foreign, "--only-missing", "--yes"))
                 .contains("Wrote 1 key");
         assertThat(preview(shop, "restore", foreign, "--merge").at("/backupArguments/2").asText())
                 .isNotEqualTo(
@@ -231,7 +232,8 @@ class PreviewTest {
     void givenAMergeThatFails_whenItSaysWhatIsLeft_thenItAdvisesNoFlush() throws Exception {
         other.each("CONFIG", "SET", "maxmemory", 1);
         String said =
-                other.clusterctl(1, "restore", place, "--only-missing", "--skip-memory-check");
+                other.clusterctl(
+                        1, "restore", place, "--only-missing", "--skip-memory-check", "--yes");
         other.each("CONFIG", "SET", "maxmemory", 0);
 
         assertThat(said).contains("a part of the data").doesNotContain("--flush");

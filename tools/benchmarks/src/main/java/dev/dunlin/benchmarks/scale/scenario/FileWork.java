@@ -79,7 +79,7 @@ final class FileWork {
                 target,
                 () ->
                         target.cluster
-                                .clusterctl("restore", backups.toString(), "--merge")
+                                .clusterctl("restore", backups.toString(), "--merge", "--yes")
                                 .awaitSuccess());
         Testbed.compare(
                 target.primary(),
