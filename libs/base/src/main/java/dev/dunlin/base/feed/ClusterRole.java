@@ -28,10 +28,7 @@ public record ClusterRole(long term, Pairing pairing) {
         return equals(NONE)
                 ? RoleRecord.NONE
                 : new RoleRecord(
-                        term,
-                        pairing.generation(),
-                        step(),
-                        pairing.encode().replace(',', ':'));
+                        term, pairing.generation(), step(), pairing.encode().replace(',', ':'));
     }
 
     private int step() {

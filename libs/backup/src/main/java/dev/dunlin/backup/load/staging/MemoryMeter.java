@@ -132,7 +132,8 @@ public final class MemoryMeter {
         @Override
         public void writing(RdbRecord.Entry entry) throws IOException {
             if (entry.db() != database
-                    || (unmeasured.bytes() > partBytes / CHECKS_IN_PART && usedBytes() > partBytes)) {
+                    || (unmeasured.bytes() > partBytes / CHECKS_IN_PART
+                            && usedBytes() > partBytes)) {
                 endPart();
             }
             database = entry.db();
