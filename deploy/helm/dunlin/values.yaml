@@ -269,7 +269,7 @@ restore:
   toTime: ""
   # -- The directory of that archive; empty means `archive.directory`.
   archiveDirectory: ""
-  # -- Further options of `clusterctl restore`. A cluster that has keys is refused without [--merge] or [--flush, --yes].
+  # -- Further options of `clusterctl restore`. A cluster that has keys is refused without [--merge, --yes] or [--flush, --yes].
   args: []
   # -- Raise it to run the same restore again.
   attempt: 1

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 public final class Preview implements Approval {
     /// When a command without `--yes` needs an answer.
     public enum Rule {
-        /// If values may be lost, or the keys of two clusters would be mixed. Without a terminal, only a load that deletes the target's keys first is refused.
+        /// If values may be lost, or the keys of two clusters would be mixed.
         BEFORE_A_LOSS,
-        /// If any key may be written, also without a terminal.
+        /// If any key may be written.
         BEFORE_ANY_WRITE
     }
 
@@ -110,9 +110,8 @@ public final class Preview implements Approval {
                     case BEFORE_A_LOSS ->
                             changes.replaces()
                                     ? !changes.before().isNone()
-                                    : terminal.interactive()
-                                            && (mayOverwrite(changes)
-                                                    || requireNonNull(shown).mixesClusters());
+                                    : mayOverwrite(changes)
+                                            || requireNonNull(shown).mixesClusters();
                     case BEFORE_ANY_WRITE ->
                             changes.mayLoseValues() || !changes.keys().added().isNone();
                 };

@@ -109,6 +109,7 @@ class LoadRecordTest {
                                 "restore",
                                 place,
                                 "--merge",
+                                "--yes",
                                 "--user",
                                 "weak",
                                 "--password-file",
@@ -125,7 +126,7 @@ class LoadRecordTest {
         try (var source = TestServers.ofRedis(temp, 1)) {
             source.run("SET a 1");
             try (Background live =
-                    shop.start("import", "--from", source.address(), "--follow", "--merge")
+                    shop.start("import", "--from", source.address(), "--follow", "--merge", "--yes")
                             .awaitOutput("in sync")) {
                 LoadReport start = shop.loads().getLast();
                 assertThat(start.state()).isEqualTo(State.STARTED);
@@ -152,6 +153,7 @@ class LoadRecordTest {
                 source.address(),
                 "--follow",
                 "--merge",
+                "--yes",
                 "--seed",
                 shop.address()
             };
