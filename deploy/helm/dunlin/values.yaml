@@ -232,9 +232,9 @@ standby:
   # -- Whether an empty cluster refuses writes until the other region has answered, or until `clusterctl standby activate`.
   # -- Set it: a rebuilt region cannot tell an unreachable partner from a first install.
   requireRole: false
-  # -- Whether the other region's follower may demote this cluster after a forced promotion. Set it to false, so that
-  # -- a clone of the standby cannot. This release's own follower still demotes it.
-  remoteDemotion: true
+  # -- Whether the other region's follower may demote this cluster after a forced promotion. Unless this is true, it
+  # -- may not, so a clone of the standby cannot either. This release's own follower still demotes it.
+  remoteDemotion: null
   # -- A Secret that appears as /etc/link, with the password and certificates for the other cluster.
   existingSecret: ""
   # -- How to log in there, such as [--from-user=link, --from-password-file=/etc/link/password, --from-tls-ca=/etc/link/ca.crt].

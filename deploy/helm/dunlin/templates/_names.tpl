@@ -297,9 +297,9 @@ log-timestamp-format iso8601
 - --standby-require-role
 - "yes"
 {{- end }}
-{{- if eq (toString .Values.standby.remoteDemotion) "false" }}
+{{- if kindIs "bool" .Values.standby.remoteDemotion }}
 - --standby-remote-demotion
-- "no"
+- {{ ternary "yes" "no" .Values.standby.remoteDemotion | quote }}
 {{- end }}
 {{- end }}
 {{- with include "dunlin.activePort" . }}

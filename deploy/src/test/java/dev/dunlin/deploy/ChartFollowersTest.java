@@ -209,6 +209,8 @@ class ChartFollowersTest {
                                         .render()))
                 .containsSequence(
                         "--standby-require-role", "yes", "--standby-remote-demotion", "no");
+        assertThat(nodeArguments(helm.set("standby.remoteDemotion", true).render()))
+                .containsSequence("--standby-remote-demotion", "yes");
         assertThat(chart.all(Service.class))
                 .noneMatch(service -> service.getMetadata().getName().endsWith("-active"));
         assertThat(nodeArguments(Chart.rendered("default.yaml")))

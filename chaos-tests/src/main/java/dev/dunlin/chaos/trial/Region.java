@@ -105,7 +105,6 @@ record Region(
           from: "%1$s:%3$d"
           active: %4$b
           requireRole: true
-          remoteDemotion: false
           pods: %5$d
           existingSecret: link
           linkArgs:
