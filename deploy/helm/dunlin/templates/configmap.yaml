@@ -3,7 +3,7 @@
 {{- include "dunlin.validateSecurity" . -}}
 {{- include "dunlin.validatePorts" . -}}
 {{- if not (include "dunlin.auth" .) }}
-# WARNING: the chart gives this cluster no password. To have one, set auth.existingSecret.
+# WARNING: the chart gives this cluster no password and no bus secret, whatever cluster.config sets. To have both, set auth.existingSecret.
 {{- end }}
 apiVersion: v1
 kind: ConfigMap

@@ -57,7 +57,7 @@ import picocli.CommandLine.Parameters;
             "Exit status: 0 only if the copy is whole and exact, but for what you --accept;",
             "4 if the target has keys or too little memory, or an omission is known before",
             "the copy; 5 if a file is damaged, or the copy is inexact, for example because",
-            "clients have written to the source during --scan, or when --follow ends.",
+            "clients have written to the source meanwhile, or when --follow ends.",
             "",
             "Examples:",
             "  clusterctl import --check --from 10.0.0.9:6379",

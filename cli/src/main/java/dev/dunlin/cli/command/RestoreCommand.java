@@ -115,7 +115,7 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--only-missing",
             description =
-                    "Add only the keys that the target lacks, and no functions. Nothing is overwritten or deleted.")
+                    "Add only the keys and function libraries that the target lacks. Nothing is overwritten or deleted.")
     boolean onlyMissing;
 
     @Mixin UndoOptions undone = new UndoOptions();

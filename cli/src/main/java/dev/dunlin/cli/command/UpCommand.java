@@ -187,8 +187,8 @@ final class UpCommand implements Callable<Integer> {
                 state = cluster.restartControlPlane(state);
             }
             try (Connection connection =
-                    Connection.toServer(
-                            "127.0.0.1:" + state.controlPort(), secrets.credentials())) {
+                    Connection.toServer("127.0.0.1:" + state.controlPort(), secrets.credentials())
+                            .advising(session.terminal().remedies())) {
                 if (!state.created()) {
                     create(connection, state);
                     if (state.appendfsync() != null) {
@@ -199,6 +199,7 @@ final class UpCommand implements Callable<Integer> {
                 ClusterStatus ready = awaitWarm(connection, awaitReady(connection));
                 ClusterStatus status =
                         name.map(wanted -> named(connection, ready, wanted)).orElse(ready);
+                cluster.requireRunning(state);
                 requireDurability(status);
                 report(directory, state, status, ConsoleAddress.of(connection));
             }

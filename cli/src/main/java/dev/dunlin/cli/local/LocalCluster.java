@@ -211,6 +211,21 @@ public final class LocalCluster {
         }
     }
 
+    /// Throws if a node has exited. It can do so after its first answer, for example because it refuses its nodes.conf.
+    public void requireRunning(LocalState state) {
+        for (ManagedProcess process : state.nodeProcesses()) {
+            if (!processes.isRunning(process)) {
+                throw new CliException(
+                        ExitCode.FAILED,
+                        process.name()
+                                + " has exited; its log ends with:\n        "
+                                + Processes.tail(log(process)),
+                        "the other processes run",
+                        Advice.of("read " + log(process) + ", then ", clusterctl("up"), " again"));
+            }
+        }
+    }
+
     /// A node that was just killed takes a moment to end, and the kernel closes its ports later
     /// still.
     private void awaitKilledNodes(LocalState state) {

@@ -375,6 +375,23 @@ class BackupTest {
     }
 
     @Test
+    void givenLostLibraries_whenMissingKeysAreRestored_thenOnlyThoseAreAdded() throws Exception {
+        String library =
+                "#!lua name=%1$s\nredis.register_function('%1$s', function() return %2$d end)";
+        three.run("SET a 1");
+        three.each("FUNCTION", "LOAD", library.formatted("lost", 1));
+        three.each("FUNCTION", "LOAD", library.formatted("changed", 1));
+        backUp(three);
+        three.empty();
+        three.each("FUNCTION", "LOAD", library.formatted("changed", 2));
+
+        three.clusterctl(0, "restore", place, "--only-missing");
+
+        assertThat(three.each("FCALL", "lost", 0)).containsOnly("1");
+        assertThat(three.each("FCALL", "changed", 0)).containsOnly("2");
+    }
+
+    @Test
     void givenALibraryThatDiffersBetweenShards_whenRestored_thenOnlyThatOneNeedsConsent()
             throws IOException {
         String library =

@@ -21,6 +21,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -196,6 +197,23 @@ class ImportTest {
         source.run("FLUSHALL", "ARSET array 0 x");
         assertThat(cluster.clusterctl(4, "import", "--from", source.address()))
                 .contains("needs ARMSET, which the target does not have");
+    }
+
+    @Test
+    void givenASourceThatTakesWrites_whenItsSnapshotIsImported_thenTheCopyIsInexact()
+            throws Exception {
+        TestServers source = redis();
+        source.run("SET a 1");
+
+        var importing =
+                CompletableFuture.supplyAsync(
+                        () -> target.clusterctl(5, "import", "--from", source.address()));
+        while (!importing.isDone()) {
+            source.run("INCR writes");
+        }
+
+        assertThat(importing.get()).contains("source-writes");
+        assertThat(target.run("GET a")).isEqualTo("1");
     }
 
     @Test

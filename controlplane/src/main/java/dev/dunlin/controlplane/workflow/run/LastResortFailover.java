@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.run;
 
+import dev.dunlin.base.cluster.ForcedFailover;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
@@ -15,10 +16,10 @@ final class LastResortFailover {
         try {
             client.failover(replica, mode);
         } catch (NodeException e) {
-            if (!e.text().contains("has no complete data set")) {
+            if (!e.text().contains(ForcedFailover.NO_DATA_SET)) {
                 throw e;
             }
-            client.ask(replica, "CLUSTER", "FAILOVER", mode.name(), "ACCEPT-LOSS");
+            client.ask(replica, "CLUSTER", "FAILOVER", mode.name(), ForcedFailover.ACCEPT_LOSS);
         }
     }
 }

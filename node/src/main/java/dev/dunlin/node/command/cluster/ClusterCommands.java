@@ -14,6 +14,7 @@ import static dev.dunlin.node.command.args.Flag.SKIP_AUDIT;
 import static dev.dunlin.node.command.args.Flag.STALE;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
+import dev.dunlin.base.cluster.ForcedFailover;
 import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotRange;
@@ -56,7 +57,8 @@ public final class ClusterCommands {
 
     private static final RespError NO_DATA_SET =
             RespError.of(
-                    "ERR This replica has no complete data set, so a failover would lose the shard's data."
+                    ForcedFailover.NO_DATA_SET
+                            + ", so a failover would lose the shard's data."
                             + " Wait until it has synced, or promote another replica."
                             + " If no other node has the data, run clusterctl recover, or add ACCEPT-LOSS to this command");
 

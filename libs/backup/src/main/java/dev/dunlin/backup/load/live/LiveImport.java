@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load.live;
 
+import dev.dunlin.backup.follow.Counters;
 import dev.dunlin.backup.follow.KeySet;
 import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.model.Approval;
@@ -10,7 +11,9 @@ import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.backup.load.replay.Input;
 import dev.dunlin.backup.load.replay.Pass;
 import dev.dunlin.backup.load.replay.ServerInput;
+import dev.dunlin.backup.load.scan.CounterReader;
 import dev.dunlin.backup.load.scan.ScanCoverage;
+import dev.dunlin.backup.load.scan.ScanRules;
 import dev.dunlin.backup.load.scan.SourceScan;
 import dev.dunlin.backup.load.scan.Verdict;
 import dev.dunlin.backup.load.write.ExpiryHold;
@@ -23,6 +26,7 @@ import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.backup.server.ShardSnapshots;
+import dev.dunlin.base.cluster.HostPort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -78,7 +82,26 @@ public final class LiveImport {
     public LoadCounts copy() throws IOException {
         requireApart(load.target());
         try (var open = new Resources()) {
-            return load.run(ServerInput.download(source, scratch, open, progress), approval);
+            var reader = new CounterReader();
+            Map<Shard, Counters> before = new LinkedHashMap<>();
+            for (Shard shard : source.withRetries(progress, source::shards)) {
+                before.put(shard, source.ask(shard.address(), reader::read));
+            }
+            List<ServerInput> inputs = ServerInput.download(source, scratch, open, progress);
+            Load.Checked data = load.check(load.target(), inputs, approval);
+            // The snapshot is consistent, but clients that switch to it would lose their later
+            // writes.
+            for (var shard : before.entrySet()) {
+                HostPort address = shard.getKey().address();
+                if (ScanRules.verdict(shard.getValue(), source.ask(address, reader::read))
+                        == Verdict.INEXACT) {
+                    data.trial()
+                            .tally()
+                            .losses()
+                            .add(OmissionKind.SOURCE_WRITES, address.toString());
+                }
+            }
+            return load.run(data);
         }
     }
 

@@ -68,6 +68,11 @@ public record LoadOptions(
         return keys == null && slots.equals(ChosenSlots.ALL) && existing != Existing.KEEP;
     }
 
+    /// {@return whether it adds the libraries that the target lacks} A shard that has lost its keys has lost them too.
+    public boolean addsFunctions() {
+        return keys == null && existing == Existing.KEEP;
+    }
+
     public boolean takes(byte[] key) {
         return keys == null || keys.matches(key);
     }

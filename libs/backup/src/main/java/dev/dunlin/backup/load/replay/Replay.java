@@ -137,6 +137,8 @@ public final class Replay {
         while (true) {
             switch (reader.next()) {
                 case RdbRecord.Entry entry -> entry(entry, reader);
+                case RdbRecord.Function(byte[] source) when pass.options().addsFunctions() ->
+                        out.sendToAll(0, ValueCommands.words("FUNCTION", "LOAD", source));
                 case RdbRecord.Function _, RdbRecord.ModuleAux _
                         when !pass.options().takesFunctions() -> {}
                 case RdbRecord.Function(byte[] source) ->

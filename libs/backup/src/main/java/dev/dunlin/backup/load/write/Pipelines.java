@@ -137,13 +137,21 @@ public final class Pipelines implements Output, Closeable {
     /// Each shard of a source deletes the same library, and only the first finds it. A key may expire under its temporary name.
     private static boolean isHarmless(List<byte[]> command, Link.Refusal refusal) {
         return refusal.text().equals("ERR Library not found")
+                || (addsLibrary(command) && refusal.text().endsWith(" already exists"))
                 || (refusal.text().equals("ERR no such key") && KeyWriter.isConditional(command));
+    }
+
+    /// {@return whether it is FUNCTION LOAD without REPLACE} What the target has under the same name stays.
+    private static boolean addsLibrary(List<byte[]> command) {
+        return command.size() == 3
+                && CommandText.name(command).equals("FUNCTION")
+                && CommandText.word(command, 1).equals("LOAD");
     }
 
     private final class Pipeline {
         private final Shard shard;
 
-        /// The first two words of each command.
+        /// The first two words of each command, or all that [#isHarmless] needs.
         private final Queue<List<byte[]>> unanswered = new ArrayDeque<>();
 
         /// Those of the transaction whose replies are being read, from its MULTI on.
@@ -209,7 +217,10 @@ public final class Pipelines implements Output, Closeable {
 
         private void add(Link to, List<byte[]> command) throws IOException {
             to.send(command);
-            unanswered.add(command.size() <= 2 ? command : List.of(command.get(0), command.get(1)));
+            unanswered.add(
+                    command.size() <= 2 || addsLibrary(command)
+                            ? command
+                            : List.of(command.get(0), command.get(1)));
         }
 
         void awaitAllBut(int count) throws IOException {
