@@ -103,6 +103,8 @@ class OperatorsDayTest {
             }
             assertThat(json(cluster, "check").at("/status/findings").findValuesAsText("evidence"))
                     .containsExactly(
+                            // The cluster got its first password after it was created.
+                            "the cluster bus has neither a secret nor TLS, so a node without the password can join and take the slots",
                             "all nodes run on it",
                             "no node knows of a backup or an archive; replicas do not protect against a deletion");
             assertThat(cluster.status().at("/durability/mode").asText("async"))

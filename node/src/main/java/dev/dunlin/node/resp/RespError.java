@@ -138,7 +138,7 @@ public final class RespError {
             of("READONLY You can't write against a standby cluster.");
     public static final RespError NO_ROLE =
             of(
-                    "READONLY This shard has no role yet. Start its follower, or run clusterctl standby activate.");
+                    "READONLY This shard has no role yet. Start its follower, and see clusterctl standby status. If the other cluster has no data, run clusterctl standby activate.");
     public static final RespError STANDBY_COPIES =
             of("LOADING This standby cluster is copying the slot from its source");
     public static final RespError TRY_AGAIN =

@@ -59,9 +59,16 @@ final class Flood implements AutoCloseable {
         return add(List.of(command.split(" ", -1)));
     }
 
+    /// A long request is sent in parts, because a second copy of it may not fit into this JVM's heap.
     Flood add(List<String> words) {
-        HugeRequests.encode(unsent, words);
-        return unsent.size() < SENT_TOGETHER_BYTES ? this : send();
+        addRaw("*" + words.size() + "\r\n");
+        for (String word : words) {
+            addRaw("$" + word.length() + "\r\n" + word + "\r\n");
+            if (unsent.size() >= SENT_TOGETHER_BYTES) {
+                send();
+            }
+        }
+        return this;
     }
 
     /// Adds one command, which ends with the words of each number below `count`.

@@ -1,12 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server.resources;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.server.resources.CommandShapes.Shape;
 import dev.dunlin.testkit.Words;
-import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -206,13 +203,5 @@ final class HugeRequests {
             return name + "x".repeat(pick(List.of(1, 2, 3, 5, 8, 14, 25, 70)) * 1_000_000);
         }
         return name;
-    }
-
-    /// Appends a request in RESP.
-    static void encode(ByteArrayOutputStream out, List<String> words) {
-        out.writeBytes(("*" + words.size() + "\r\n").getBytes(ISO_8859_1));
-        for (String word : words) {
-            out.writeBytes(("$" + word.length() + "\r\n" + word + "\r\n").getBytes(ISO_8859_1));
-        }
     }
 }
