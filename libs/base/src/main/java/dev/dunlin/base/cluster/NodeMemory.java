@@ -55,7 +55,8 @@ public record NodeMemory(
                 Math.max(0, used - other),
                 maxMemory == 0 ? ceiling : Math.min(maxMemory, ceiling),
                 maxMemory != configured && maxMemory < ceiling,
-                number(info, "connected_slaves") == 0
+                // The backlog outlasts its last reader, such as a backup.
+                number(info, "connected_slaves") == 0 && number(info, "repl_backlog_active") == 0
                         ? 0
                         : Math.max(0, number(info, "repl_backlog_size") - backlog),
                 !info.getOrDefault("maxmemory_policy", "noeviction").equals("noeviction"),

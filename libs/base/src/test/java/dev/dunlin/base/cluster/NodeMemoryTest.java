@@ -35,6 +35,24 @@ class NodeMemoryTest {
         assertThat(NodeMemory.forLoad(info).limitBytes()).isEqualTo(loadLimit);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 0, 0", "0, 1, 900", "1, 0, 900"})
+    void givenABacklog_whenItHasOrHadAReader_thenItsGrowthCounts(
+            String replicas, String active, long growthBytes) {
+        var info =
+                Map.of(
+                        "connected_slaves",
+                        replicas,
+                        "repl_backlog_active",
+                        active,
+                        "repl_backlog_size",
+                        "1000",
+                        "mem_replication_backlog",
+                        "100");
+
+        assertThat(NodeMemory.of(info).backlogGrowthBytes()).isEqualTo(growthBytes);
+    }
+
     @Test
     void givenAServerWithoutAnEffectiveLimit_whenRead_thenMaxmemoryCounts() {
         assertThat(NodeMemory.forLoad(Map.of("maxmemory", "900")).limitBytes()).isEqualTo(900);
