@@ -2,7 +2,6 @@
 package dev.dunlin.cli.command;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
-import static dev.dunlin.base.advice.Advice.commandName;
 
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.advice.AdvisedCommand;
@@ -489,7 +488,9 @@ final class UpCommand implements Callable<Integer> {
         text.append("  redis://127.0.0.1:")
                 .append(port)
                 .append("        RedisClusterClient.create(...) of Lettuce\n");
-        text.append("  " + commandName("status") + "        control plane at 127.0.0.1:")
+        text.append("  ")
+                .append(session.terminal().remedies().sentence(clusterctl("status")))
+                .append("        control plane at 127.0.0.1:")
                 .append(state.controlPort())
                 .append('\n');
         console.ifPresent(url ->
