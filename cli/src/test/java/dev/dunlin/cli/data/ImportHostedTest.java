@@ -262,7 +262,17 @@ class ImportHostedTest {
     void givenACacheThatWouldBeFull_whenFollowed_thenItIsRefusedBeforeTheFlush() throws Exception {
         source.run("DEBUG POPULATE 2000 key 8000");
         target.run("SET precious 1", "CONFIG SET maxmemory 16mb maxmemory-policy allkeys-lru");
-        assertThat(scan(0, source.address(), "--flush", "--dry-run")).contains("a full cache");
+        assertThat(scan(4, source.address(), "--flush", "--yes"))
+                .contains("--accept target-evictions", "nothing was changed");
+        assertThat(
+                        scan(
+                                0,
+                                source.address(),
+                                "--flush",
+                                "--dry-run",
+                                "--accept",
+                                "target-evictions"))
+                .contains("a full cache");
 
         for (List<String> method : List.of(List.of("--scan"), List.<String>of())) {
             assertThat(

@@ -52,9 +52,6 @@ import org.jspecify.annotations.Nullable;
 public final class Load {
     private static final int INPUTS_AT_ONCE = 8;
 
-    /// A full cache may evict up to this part of the keys. More shows that it is too small.
-    private static final int EVICTED_PART_MAX = 8;
-
     /// How far the target has been changed.
     public enum State {
         UNCHANGED,
@@ -79,7 +76,6 @@ public final class Load {
     private State state = State.UNCHANGED;
     private long evictedBefore;
     private long flushesBefore;
-    private boolean fullCache;
     private boolean overfills;
     private boolean switchOffered;
 
@@ -461,7 +457,7 @@ public final class Load {
         var memory =
                 new MemoryCheck(
                         trial, hasLog ? Purpose.COPY_WITH_WRITES : purpose, staging, progress);
-        fullCache = memory.run(all, dryRuns);
+        memory.run(all, dryRuns);
         overfills = memory.overfills();
         KeyChanges changes =
                 new KeyComparison(trial, sample, dryRuns, progress)
@@ -534,7 +530,6 @@ public final class Load {
 
     private Pass begin(Pass trial, Target target, Pass.Log log, @Nullable DeferredExpiry times)
             throws IOException {
-        fullCache &= log == Pass.Log.NONE;
         copiesWrites |= log != Pass.Log.NONE;
         evictedBefore = evicted(target);
         if (options.existing() == LoadOptions.Existing.FLUSH) {
@@ -562,8 +557,7 @@ public final class Load {
         requireKept(pass);
         for (Shard shard : pass.target().shards()) {
             NodeMemory memory = NodeMemory.of(servers.info(shard).fields());
-            if (!fullCache
-                    && !acceptsEvictions()
+            if (!acceptsEvictions()
                     && memory.evicts()
                     && memory.usedBytes() > memory.limitBytes()) {
                 throw new BackupException(
@@ -595,8 +589,7 @@ public final class Load {
                     "find that client, and keep it away; then load into an empty target");
         }
         long evicted = evicted(pass.target()) - evictedBefore;
-        if (!acceptsEvictions()
-                && evicted > (fullCache ? pass.tally().keys().sum() / EVICTED_PART_MAX : 0)) {
+        if (!acceptsEvictions() && evicted > 0) {
             throw new BackupException(
                     BackupException.Kind.INEXACT,
                     "the target has evicted " + evicted + " keys to make room",

@@ -3,6 +3,7 @@ package dev.dunlin.backup.load.check;
 
 import dev.dunlin.backup.load.model.DataSize;
 import dev.dunlin.backup.load.model.LoadOptions;
+import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.backup.load.replay.Input;
 import dev.dunlin.backup.load.replay.NeedsStaging;
 import dev.dunlin.backup.load.replay.Pass;
@@ -47,6 +48,9 @@ public final class MemoryCheck {
     private static final String NO_EVICTION =
             "the target must not evict keys while later writes are copied, so raise maxmemory until the switch, or import only a snapshot or a scan";
 
+    private static final String MAY_EVICT =
+            "raise maxmemory, or add --accept target-evictions, because a full cache evicts some keys";
+
     /// What the load is for.
     public enum Purpose {
         /// The data is that of a backup, which may be of a node that was full.
@@ -85,20 +89,17 @@ public final class MemoryCheck {
     /// Throws if a shard cannot hold its part, and warns if it will be nearly full.
     ///
     /// @param dryRuns one for each input
-    /// @return whether a shard will be a full cache, which may evict keys for its buffers and its backlog
     /// @throws NeedsStaging if the load deletes keys, and may then fail in its log
-    public boolean run(List<Input> all, List<DryRunOutput> dryRuns) throws IOException {
+    public void run(List<Input> all, List<DryRunOutput> dryRuns) throws IOException {
         List<Tried> inputs =
                 IntStream.range(0, all.size())
                         .mapToObj(i -> new Tried(all.get(i), dryRuns.get(i)))
                         .toList();
-        boolean fullCache = false;
         try (temporaryNode) {
             for (int i = 0; i < target.shards().size(); i++) {
-                fullCache |= check(i, inputs);
+                check(i, inputs);
             }
         }
-        return fullCache;
     }
 
     /// {@return after [#run], whether the load needs [Probes#OVERFILL]}
@@ -106,7 +107,7 @@ public final class MemoryCheck {
         return overfills;
     }
 
-    private boolean check(int index, List<Tried> inputs) throws IOException {
+    private void check(int index, List<Tried> inputs) throws IOException {
         var snapshot = new DataSize();
         var log = new DataSize();
         for (Tried each : inputs) {
@@ -115,7 +116,7 @@ public final class MemoryCheck {
         }
         long bytesMax = snapshot.memoryBytesMax() + log.memoryBytesMax();
         if (bytesMax == 0 && !hasUncountedKeys()) {
-            return false;
+            return;
         }
         Shard shard = target.shards().get(index);
         ServerInfo info = target.servers().info(shard);
@@ -128,7 +129,7 @@ public final class MemoryCheck {
         boolean deletes = !merge && target.keys(shard) > 0;
         if (!NodeMemory.isTight(memory.usedBytesWith(bytesMax) - surelyFlushed, leastLimit)
                 && !(deletes && hasUncountedKeys())) {
-            return false;
+            return;
         }
         boolean mayOverfill =
                 purpose == Purpose.RESTORE
@@ -138,7 +139,7 @@ public final class MemoryCheck {
         if (options.skipMemoryCheck()) {
             progress.note("warning: the data may not fit into " + shard.address());
             overfills |= mayOverfill;
-            return false;
+            return;
         }
 
         long flushed = merge ? 0 : flushedBytes(shard, info, memory.dataBytes());
@@ -181,8 +182,9 @@ public final class MemoryCheck {
                                 <= memory.limitBytes() / CACHE_EXCESS_PART;
         overfills |= fullNode;
         if (fullCache && purpose == Purpose.COPY_WITH_WRITES) {
-            fullCache = false;
             compare(shard.address().toString(), likely, most, memory.limitBytes(), NO_EVICTION);
+        } else if (fullCache && !options.accepts(OmissionKind.TARGET_EVICTIONS)) {
+            compare(shard.address().toString(), likely, most, memory.limitBytes(), MAY_EVICT);
         } else if (fullCache) {
             progress.note(
                     "warning: "
@@ -209,7 +211,6 @@ public final class MemoryCheck {
                     replica.getValue(),
                     Link.MORE_MEMORY);
         }
-        return fullCache;
     }
 
     private boolean hasLog() {
