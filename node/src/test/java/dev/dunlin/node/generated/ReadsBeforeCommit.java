@@ -76,6 +76,7 @@ final class ReadsBeforeCommit implements AutoCloseable {
     private void requireUnchanged(Read read, Reply before, Reply meanwhile, String description) {
         Violation.Kind.UNCOMMITTED_READ.unless(
                 meanwhile.equals(before)
+                        || hasOnlyAged(read, before, meanwhile)
                         || !ask(Collections.nCopies(REPETITIONS, read)).stream()
                                 .allMatch(meanwhile::equals),
                 () ->
@@ -86,6 +87,14 @@ final class ReadsBeforeCommit implements AutoCloseable {
                                         read.database(),
                                         meanwhile,
                                         before));
+    }
+
+    /// An idle time grows by itself, and a write would set it back.
+    private static boolean hasOnlyAged(Read read, Reply before, Reply meanwhile) {
+        return read.words().stream().anyMatch("idletime"::equalsIgnoreCase)
+                && before.type() == ':'
+                && meanwhile.type() == ':'
+                && meanwhile.integer() > before.integer();
     }
 
     private List<Reply> ask(List<Read> reads) {

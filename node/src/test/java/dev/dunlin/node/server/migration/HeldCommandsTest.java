@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Which commands wait for a migration of the slot of `{b}`. The slot of `{3}` stays on the source.
 class HeldCommandsTest {
     private static final String[] OPTIONS = {
-        "enable-debug-command", "yes", "cluster-node-timeout", "15000", "busy-reply-threshold", "10"
+        "enable-debug-command", "yes", "cluster-node-timeout", "15000"
     };
     private static final String COUNT = "return redis.call('INCR', KEYS[1])";
     private static final String UNDECLARED = "return redis.call('SET', '{b}', 'new')";
@@ -120,6 +120,7 @@ class HeldCommandsTest {
     @Test
     void givenABusyScript_whenTheTargetConfirmsAKey_thenItIsDeletedAfterTheScript()
             throws Exception {
+        line(source(), "CONFIG SET busy-reply-threshold 10");
         duringMigrate((mover, confirm) -> {
             RawConnection other = clients.keep(new RawConnection(source().port()));
             assertThat(other.call("EVAL", "return 1", "1", "{3}")).isEqualTo(":1");
