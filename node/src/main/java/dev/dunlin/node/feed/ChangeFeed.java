@@ -315,9 +315,17 @@ public final class ChangeFeed {
     private Map<String, SlotSet> explainedBySource(ClusterView view) {
         String own = shardOf(view, view.myself());
         Map<String, SlotSet> bySource = new TreeMap<>();
-        explained.forEach(slot ->
-                bySource.merge(
-                        importedFrom.getOrDefault(slot, own), SlotSet.of(slot), SlotSet::union));
+        var stayed = explained.toBuilder();
+        importedFrom.forEach((slot, source) -> {
+            if (explained.contains(slot)) {
+                stayed.remove(slot);
+                bySource.merge(source, SlotSet.of(slot), SlotSet::union);
+            }
+        });
+        SlotSet left = stayed.build();
+        if (!left.isEmpty()) {
+            bySource.merge(own, left, SlotSet::union);
+        }
         return bySource;
     }
 
