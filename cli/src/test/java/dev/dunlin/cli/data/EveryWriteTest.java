@@ -73,7 +73,9 @@ class EveryWriteTest {
                                         line.contains(" copied ") && line.contains(" keys ")))
                 .as("only the first copy")
                 .hasSize(1);
-        assertThat(held.clusterctl(0, "restore", place, "--to-time", end, "--flush", "--yes"))
+        // This log can grow by any amount, so it would be staged before a key is deleted.
+        held.run("FLUSHALL");
+        assertThat(held.clusterctl(0, "restore", place, "--to-time", end))
                 .doesNotContain("temporary node");
         assertThat(sharded.clusterctl(0, "restore", place, "--to-time", end))
                 .contains("temporary node");

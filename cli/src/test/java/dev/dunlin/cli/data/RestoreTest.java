@@ -130,7 +130,7 @@ class RestoreTest {
     @Test
     void givenASingleServer_whenATimeIsRestored_thenItGetsOnlyTheResult() throws Exception {
         try (var single = TestServers.ofDunlins(temp, 1)) {
-            single.clusterctl(2, "restore", place, "--slots", "0-99");
+            single.clusterctl(2, "restore", place, "--to-time", beforeRename, "--slots", "0-99");
 
             single.clusterctl(0, "restore", place, "--to-time", beforeRename);
 
@@ -257,8 +257,10 @@ class RestoreTest {
                                     7,
                                     "restore",
                                     place,
-                                    "--flush",
-                                    how,
+"--to-time",
+beforeRename,
+"--flush",
+how,
                                     "--user",
                                     "weak",
                                     "--password-file",

@@ -20,7 +20,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// both do the same.
 @SystemTest
 class LoadedSlotsTest {
-    private static final String OTHER = "0123456789abcdef0123456789abcdef01234567";
 
     /// Slots of the keys `b`, `c`, `bar`, `foo`.
     private static final List<Integer> SLOTS = List.of(3300, 7365, 5061, 12182);
@@ -68,21 +67,25 @@ class LoadedSlotsTest {
 
     /// Redis marks such slots as importing, from where `redis-cli --cluster fix` brings deleted keys back.
     @Test
-    void givenKeysOfSlotsThatAnotherOwns_whenStarted_thenTheyAreDeleted() throws Exception {
-        try (var server = withData(Kind.DUNLIN)) {
+    void givenKeysOfSlotsThatAnotherOwns_whenStarted_thenTheyAreSetAsideAndDeleted() throws Exception {
+        try (var server = withData(Kind.DUNLIN);
+                var other = new ServerProcess(Kind.DUNLIN, dir, 15_000).answering()) {
+            // Only the answer of a majority shows that the keys are not needed here.
+            other.ask("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
             Path file = server.home().resolve("nodes.conf");
             String mine =
                     Files.readString(file)
                             .replace(" connected 0-16383", " connected")
-                            .replaceAll(" checksum .*", "");
+                            .replaceAll(" (cluster|checksum) .*", "");
             Files.delete(server.home().resolve("nodes.conf.synced"));
             Files.writeString(
-                    file, OTHER + " 127.0.0.1:1@10001 master - 0 0 9 connected 0-16383\n" + mine);
+                    file, other.ask("CLUSTER", "NODES").substring(1).replace("myself,", "").replaceFirst(" \\S*:", " 127.0.0.1:") + mine);
             server.start();
             Await.until("it serves", server::answers);
 
             Await.until("they are gone", () -> server.ask("DBSIZE").equals(":0"));
             assertThat(mySlots(server)).isEmpty();
+            assertThat(server.home().resolve("set-aside")).isNotEmptyDirectory();
         }
     }
 }
