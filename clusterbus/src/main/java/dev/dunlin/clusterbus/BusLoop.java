@@ -13,7 +13,6 @@ import dev.dunlin.clusterbus.engine.InSyncStatus;
 import dev.dunlin.clusterbus.engine.LinkId;
 import dev.dunlin.clusterbus.engine.machine.ClusterEngine;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.clusterbus.store.NodesConfFile;
 import dev.dunlin.clusterbus.transport.BusLink;
 import dev.dunlin.clusterbus.transport.BusLinkListener;
 import dev.dunlin.clusterbus.transport.BusNetwork;
@@ -21,13 +20,13 @@ import dev.dunlin.clusterbus.transport.NameLookups;
 import dev.dunlin.clusterbus.wire.BusMessage;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
-import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -37,17 +36,16 @@ import org.slf4j.LoggerFactory;
 /// Feeds events to the engine, one at a time, and carries out its effects in order.
 ///
 /// An event that arises while effects are being carried out (such as a connection that fails at
-/// once) waits until all of them are done. Effects are carried out one after the other on one
-/// thread, so a message that follows an [Effect.Persist] is sent only once the state is on disk.
+/// once) waits until all of them are done. No effect waits for the disk.
 ///
-/// Thread: the bus loop, except [#view] and [#failure].
+/// Thread: the bus loop, except [#view], [#failure] and [#awaitStart].
 final class BusLoop {
     private static final Logger LOG = LoggerFactory.getLogger(BusLoop.class);
 
     private final EventLoop loop;
     private final SteadyClock clock;
     private final ClusterEngine engine;
-    private final NodesConfFile file;
+    private final StateSaver saver;
     private final BusNetwork network;
     private final NameLookups names;
     private final ClusterHost host;
@@ -59,6 +57,8 @@ final class BusLoop {
     private final ArrayDeque<Event> pending = new ArrayDeque<>();
     private final LinkTable links = new LinkTable();
     private final Map<Long, CompletableFuture<CommandResult>> calls = new HashMap<>();
+    private final CompletableFuture<@Nullable Void> started = new CompletableFuture<>();
+
     private EngineConfig config;
     private long inboundSerial;
     private long callSerial;
@@ -74,7 +74,7 @@ final class BusLoop {
             SteadyClock clock,
             ClusterEngine engine,
             EngineConfig config,
-            NodesConfFile file,
+            StateSaver saver,
             BusNetwork network,
             NameLookups names,
             ClusterHost host) {
@@ -82,7 +82,7 @@ final class BusLoop {
         this.clock = clock;
         this.engine = engine;
         this.config = config;
-        this.file = file;
+        this.saver = saver;
         this.network = network;
         this.names = names;
         this.host = host;
@@ -96,6 +96,11 @@ final class BusLoop {
     /// {@return why the bus stopped by itself, null when it did not}
     @Nullable Throwable failure() {
         return failure;
+    }
+
+    /// Waits until the effects of the first tick are carried out, or the bus has stopped.
+    void awaitStart() {
+        started.join();
     }
 
     /// Runs one tick and schedules the next.
@@ -233,7 +238,7 @@ final class BusLoop {
                     frames.clear();
                 }
             }
-        } catch (IOException | RuntimeException | Error broken) {
+        } catch (RuntimeException | Error broken) {
             fail(broken);
         } finally {
             frames.clear();
@@ -253,9 +258,28 @@ final class BusLoop {
         };
     }
 
-    private void carryOut(Effect effect) throws IOException {
+    /// Called on the saver's thread.
+    private void saveEnded(@Nullable Throwable problem) {
+        try {
+            loop.execute(() -> {
+                if (problem == null) {
+                    feed(new Event.Saved(clock.nowMs()));
+                    if (!engine.isStarting()) {
+                        started.complete(null);
+                    }
+                } else if (!stopped) {
+                    fail(problem);
+                }
+            });
+        } catch (RejectedExecutionException _) {
+            lastSaveEnded(problem);
+        }
+    }
+
+    private void carryOut(Effect effect) {
         switch (effect) {
-            case Effect.Persist(var state, boolean fsync) -> file.save(state, fsync);
+            case Effect.Persist persist -> saver.save(persist, this::saveEnded);
+            case Effect.TestDisk() -> saver.testDisk(() -> saveEnded(null));
             case Effect.Connect(LinkId id, NodeId node, String ip, int busPort) -> {
                 BusLink link = network.connect(ip, busPort, new LinkEvents(id));
                 links.add(id, link, node, clock.nowMs());
@@ -320,9 +344,25 @@ final class BusLoop {
         }
     }
 
+    /// Stops, and saves the last changes.
+    void shutDown() {
+        Effect.Persist last = stopped ? null : engine.lastSave();
+        stop();
+        if (last != null) {
+            saver.save(last, this::lastSaveEnded);
+        }
+    }
+
+    private void lastSaveEnded(@Nullable Throwable problem) {
+        if (problem != null) {
+            LOG.warn("the last changes of nodes.conf were not saved", problem);
+        }
+    }
+
     /// Closes every link, and answers the commands that are still waiting.
-    void stop() {
+    private void stop() {
         stopped = true;
+        started.complete(null);
         pending.clear();
         links.closeAll();
         names.close();

@@ -86,7 +86,7 @@ public final class ClusterBus implements AutoCloseable {
     private final EventLoop loop;
     private final SteadyClock clock;
     private final LinkStats stats = new LinkStats();
-    private final NodesConfFile file;
+    private final StateSaver saver;
     private final BusNetwork network;
     private final BusLoop bus;
     private final BusServer server;
@@ -145,7 +145,7 @@ public final class ClusterBus implements AutoCloseable {
             NameLookups.Source names,
             NodesConfFile file)
             throws IOException, NodesConfException {
-        this.file = file;
+        this.saver = new StateSaver(file, "cluster-conf-" + config.busPort());
         this.clock = clock;
         var random = new SplittableRandom(new SecureRandom().nextLong());
         PersistedState state = file.load();
@@ -178,7 +178,7 @@ public final class ClusterBus implements AutoCloseable {
                             clock,
                             engine,
                             config.engine(),
-                            file,
+                            saver,
                             network,
                             new NameLookups(loop, names),
                             host);
@@ -190,10 +190,12 @@ public final class ClusterBus implements AutoCloseable {
         } finally {
             if (!started) {
                 stopLoop();
+                saver.close();
             }
         }
-        loop.submit(bus::tick).awaitUninterruptibly();
-        if (bus.view() == null) {
+        loop.execute(bus::tick);
+        bus.awaitStart();
+        if (bus.failure() != null) {
             close();
             throw new IOException("cluster bus did not start", bus.failure());
         }
@@ -266,15 +268,11 @@ public final class ClusterBus implements AutoCloseable {
 
     /// Compares nodes.conf and its copy with what was saved, and saves them again if they differ.
     ///
-    /// @param onDamage gets the name of a damaged file, on the bus loop
+    /// @param onDamage gets the name of a damaged file, on another thread
     public void checkFiles(Consumer<String> onDamage) {
         submit(() -> {
-            try {
-                if (!closed.get()) {
-                    file.check(onDamage);
-                }
-            } catch (IOException e) {
-                LOG.error("cannot check or repair nodes.conf reason=\"{}\"", e.toString());
+            if (!closed.get()) {
+                saver.check(onDamage);
             }
         });
     }
@@ -410,13 +408,9 @@ public final class ClusterBus implements AutoCloseable {
             return;
         }
         server.close();
-        submit(bus::stop);
+        submit(bus::shutDown);
         stopLoop();
-        try {
-            file.close();
-        } catch (IOException broken) {
-            LOG.warn("nodes.conf lock was not released cleanly", broken);
-        }
+        saver.close();
     }
 
     private void stopLoop() {

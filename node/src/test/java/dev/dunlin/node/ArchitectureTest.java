@@ -346,6 +346,7 @@ class ArchitectureTest {
                     "health.Readiness",
                     "lossless.CommitLatency",
                     "lossless.CommitWaits",
+                    "lossless.SlowCommits",
                     "lossless.StopLimit",
                     "lossless.UncommittedKeys",
                     "persistence.SavePoints",

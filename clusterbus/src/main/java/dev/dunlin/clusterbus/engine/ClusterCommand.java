@@ -69,6 +69,9 @@ public sealed interface ClusterCommand {
     /// CLUSTER DURABILITY LOSSLESS and ASYNC.
     record SetDurability(boolean lossless, int copiesMin) implements ClusterCommand {}
 
+    /// CLUSTER SETSLOT IMPORTING where one side is lossless. A shard without slots begins to switch to the mode of `source`.
+    record MatchDurability(String source) implements ClusterCommand {}
+
     /// CLUSTER DURABILITY RELEASE.
     record ReleaseNode(String node) implements ClusterCommand {}
 

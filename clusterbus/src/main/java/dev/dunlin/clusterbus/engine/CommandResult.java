@@ -13,7 +13,18 @@ public sealed interface CommandResult {
     record Text(String text) implements CommandResult {}
 
     /// An error: the line after `-`, byte-equal to Redis's.
-    record Refused(String text) implements CommandResult {}
+    record Refused(String text) implements CommandResult {
+        /// {@return whether the command may succeed once the lossless primaries have released its node}
+        public boolean asksForRelease() {
+            return text.contains(RELEASE);
+        }
+    }
+
+    String RELEASE = "CLUSTER DURABILITY RELEASE";
+
+    /// The answer to a command that would move a slot of a lossless shard without its record.
+    Refused ONLY_WHOLE_SLOTS =
+            error("In lossless mode, slots change their owner only by CLUSTER MIGRATESLOTS");
 
     /// The shared instance of [Ok].
     Ok OK = new Ok();

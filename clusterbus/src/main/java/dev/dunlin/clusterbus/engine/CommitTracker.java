@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Works out how much of a primary's replication log is committed: acknowledged by the primary and by every awaited replica. It also
-/// finds the replicas that should leave or join the in-sync set; `InSyncSet` decides on them.
+/// reports the replicas that should leave or join the in-sync set, by their [ReplicaPace]; `InSyncSet` decides on them.
 ///
 /// With fewer than `min-copies` members, only the log that this leadership has inherited is committed.
 ///
@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 public final class CommitTracker {
     /// The offset before the first acknowledgement. It is lower than that of an empty log.
     public static final long NOTHING = -1;
-
-    /// A replica that makes progress may be this many times later than one that makes none.
-    private static final int SLOW_FACTOR = 10;
 
     /// Why a primary commits no more writes, although it holds its term.
     public enum Stall {
@@ -43,18 +40,14 @@ public final class CommitTracker {
         /// Invariant: it never falls. For a member of the written in-sync set, it is at least `committed`.
         long acknowledged = NOTHING;
 
-        long progressMs;
+        /// Whether the last report named it as late although it is connected and needs no full sync.
+        boolean isSlow;
 
-        /// An offset that the replica has yet to reach, and since when the log has had it.
-        long dueOffset;
-
-        long dueSinceMs;
-        long nearUntilMs;
+        final ReplicaPace pace;
 
         Replica(Member member, long logOffset, long nowMs) {
             this.member = member;
-            this.dueOffset = logOffset;
-            this.dueSinceMs = nowMs;
+            this.pace = new ReplicaPace(logOffset, nowMs);
         }
     }
 
@@ -70,6 +63,9 @@ public final class CommitTracker {
     /// Up to where this node has the log, as durably as `appendfsync` demands. [#NOTHING] while it may not acknowledge.
     private long ownOffset = NOTHING;
 
+    /// Up to where this node has the log on its disk.
+    private long ownSyncedOffset = NOTHING;
+
     /// Replies may be sent up to here. Invariants: it is [#NOTHING] without a leadership, it never falls within one, and
     /// every node that can be elected has the log up to it.
     private long committed = NOTHING;
@@ -84,6 +80,7 @@ public final class CommitTracker {
         if (next == null || leadership == null || next.term() != leadership.term()) {
             replicas.clear();
             inheritedOffset = logOffset;
+            ownSyncedOffset = NOTHING;
             ownOffset = NOTHING;
             committed = NOTHING;
             disk.reset();
@@ -100,7 +97,13 @@ public final class CommitTracker {
             findOrAdd(member, logOffset, nowMs);
         }
         for (Replica replica : replicas) {
-            replica.awaited = next.awaited().contains(replica.member);
+            boolean awaited = next.awaited().contains(replica.member);
+            if (replica.awaited && !awaited && replica.isSlow) {
+                replica.pace.dropped(next.lagMs(), nowMs);
+            } else if (awaited && !replica.awaited) {
+                replica.pace.returned();
+            }
+            replica.awaited = awaited;
         }
         replicas.removeIf(replica -> !replica.awaited && !replica.connected);
         advance();
@@ -142,7 +145,7 @@ public final class CommitTracker {
         if (leadership == null || !lossless) {
             return Stall.NONE;
         }
-        if (disk.isStuck()) {
+        if (disk.isStuck(leadership.lagMs())) {
             return Stall.DISK;
         }
         ShardRecord written = leadership.written();
@@ -161,15 +164,50 @@ public final class CommitTracker {
     ///
     /// @param syncedOffset up to where the append-only file is synced
     public void observeDisk(DiskWatch.State state, long syncedOffset, long logOffset, long nowMs) {
-        if (leadership != null && lossless) {
-            disk.observe(state, ownOffset < logOffset, syncedOffset, leadership.lagMs(), nowMs);
+        if (!lossless) {
+            disk.reset();
+            return;
+        }
+        long waitedMs = disk.waitMs();
+        disk.observe(state, leadership != null && storedOffset() < logOffset, syncedOffset, nowMs);
+        if (waitedMs > 0 && disk.waitMs() > waitedMs) {
+            replicas.forEach(replica -> replica.pace.primaryStalled(disk.waitMs() - waitedMs));
         }
     }
 
-    /// This node has the log up to `offset`, as durably as `appendfsync` demands.
-    public void acknowledgedHere(long offset) {
+    /// This node has run commands for `ms` without a pause.
+    public void wasBusy(long ms, long logOffset) {
+        replicas.forEach(replica -> replica.pace.primaryWasBusy(ms, logOffset));
+    }
+
+    /// This node has the log up to `offset` as durably as `appendfsync` demands, and up to `syncedOffset` on its disk.
+    public void acknowledgedHere(long offset, long syncedOffset) {
         ownOffset = offset;
+        ownSyncedOffset = syncedOffset;
         advance();
+    }
+
+    /// {@return whether this is a primary and the only member of its set} Then commits wait for its disk, whatever `appendfsync` is.
+    public boolean isAlone() {
+        return lossless && leadership != null && leadership.written().members().size() == 1;
+    }
+
+    /// {@return whether a replica should be dropped, as of the last [#status]}
+    public boolean isHeldUp() {
+        return replicas.stream().anyMatch(replica -> replica.holdsUp);
+    }
+
+    /// {@return the replica that lacks most of what this node has stored, or null if commits wait only for this node}
+    public @Nullable Member slowest() {
+        Replica slowest = null;
+        for (Replica replica : replicas) {
+            if (replica.awaited
+                    && replica.acknowledged
+                            < (slowest == null ? ownOffset : slowest.acknowledged)) {
+                slowest = replica;
+            }
+        }
+        return slowest == null ? null : slowest.member;
     }
 
     /// {@return whether this node may feed a replica that has stored a record of `term` with this node as the primary}
@@ -187,7 +225,7 @@ public final class CommitTracker {
         replica.needsFullSync = false;
         if (offset > replica.acknowledged) {
             replica.acknowledged = offset;
-            replica.progressMs = nowMs;
+            replica.pace.progressed(nowMs);
             advance();
         }
     }
@@ -216,7 +254,7 @@ public final class CommitTracker {
     /// {@return the report for the engine} Call this about ten times a second.
     public InSyncStatus status(long incarnation, boolean acknowledges, long logOffset, long nowMs) {
         if (leadership == null) {
-            return InSyncStatus.of(incarnation, acknowledges);
+            return InSyncStatus.of(incarnation, acknowledges, disk.reportedWaitMs());
         }
         checkMembers(leadership);
         long lagMs = leadership.lagMs();
@@ -226,15 +264,25 @@ public final class CommitTracker {
         var near = new ArrayList<Member>();
         var outdated = new ArrayList<Member>();
         var candidates = new ArrayList<Member>();
+        ShardRecord written = leadership.written();
+        boolean hasSpare = written.members().size() > written.copiesMin();
         for (Replica replica : replicas) {
-            measure(replica, logOffset, lagMs, nowMs);
+            ReplicaPace pace = replica.pace;
+            pace.measure(
+                    replica.acknowledged, Math.min(ownOffset, logOffset), logOffset, lagMs, nowMs);
+            boolean hasLeft = !replica.connected && replica.acknowledged != NOTHING && pace.owes();
             replica.holdsUp =
-                    replica.awaited && (replica.needsFullSync || isLate(replica, lagMs, nowMs));
+                    replica.awaited && (replica.needsFullSync || hasLeft || pace.isOverdue());
+            replica.isSlow =
+                    replica.connected
+                            && !replica.needsFullSync
+                            && (pace.isOverdue() || (hasSpare && pace.isUnsteady(lagMs)));
             if (!replica.awaited) {
-                if (nowMs < replica.nearUntilMs) {
+                if (pace.isNear(nowMs)
+                        && (stall() == Stall.COPIES || pace.mayReturn(lagMs, nowMs))) {
                     near.add(replica.member);
                 }
-            } else if (replica.holdsUp) {
+            } else if (replica.holdsUp || replica.isSlow) {
                 boolean seen =
                         replica.connected
                                 || replica.needsFullSync
@@ -246,7 +294,7 @@ public final class CommitTracker {
             } else if (replica.connected
                     && replica.acknowledged >= Math.max(committed, inheritedOffset)) {
                 caughtUp.add(replica.member);
-                if (disk.isStuck() && replica.acknowledged >= logOffset) {
+                if (disk.isStuck(lagMs) && replica.acknowledged >= logOffset) {
                     candidates.add(replica.member);
                 }
             }
@@ -260,34 +308,21 @@ public final class CommitTracker {
                 outdated,
                 caughtUp,
                 near,
-                candidates);
+                candidates,
+                disk.reportedWaitMs(),
+                lossless ? committed : NOTHING);
     }
 
-    private static void measure(Replica replica, long logOffset, long lagMs, long nowMs) {
-        if (replica.acknowledged >= replica.dueOffset) {
-            if (nowMs - replica.dueSinceMs < lagMs) {
-                replica.nearUntilMs = nowMs + lagMs;
-            }
-            replica.dueOffset = logOffset;
-            replica.dueSinceMs = nowMs;
-        }
-    }
-
-    private static boolean isLate(Replica replica, long lagMs, long nowMs) {
-        if (replica.acknowledged >= replica.dueOffset) {
-            return false;
-        }
-        boolean hasLeft = !replica.connected && replica.acknowledged != NOTHING;
-        return hasLeft
-                || nowMs - Math.max(replica.dueSinceMs, replica.progressMs) >= lagMs
-                || nowMs - replica.dueSinceMs >= SLOW_FACTOR * lagMs;
+    /// {@return how much of the log counts as stored at this node}
+    private long storedOffset() {
+        return isAlone() ? Math.min(ownOffset, ownSyncedOffset) : ownOffset;
     }
 
     private void advance() {
         if (leadership == null) {
             return;
         }
-        long common = ownOffset;
+        long common = storedOffset();
         for (int i = 0; i < replicas.size(); i++) {
             Replica replica = replicas.get(i);
             if (replica.awaited) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
-/// Decides when the disk of a lossless primary counts as stuck.
+/// Decides when the disk of a lossless node counts as stuck.
 ///
 /// A disk that refuses writes gets as long as a silent member, about a quarter of the node timeout. A disk that only makes no progress may
 /// be busy, so it gets about a node timeout, as a frozen primary does.
@@ -21,21 +21,33 @@ public final class DiskWatch {
 
     private long waitingSinceMs = NEVER;
     private long lastSyncedOffset;
-    private boolean stuck;
+    private long waitMs;
+    private boolean failing;
 
     DiskWatch() {}
 
-    boolean isStuck() {
-        return stuck;
+    boolean isStuck(long lagMs) {
+        return waitMs >= (failing ? 1 : HANG_FACTOR) * lagMs;
+    }
+
+    /// {@return for how long something has waited for the disk without progress}
+    long waitMs() {
+        return waitMs;
+    }
+
+    /// {@return the same for other nodes} A disk that refuses writes is of no use to them from the start.
+    long reportedWaitMs() {
+        return failing ? Long.MAX_VALUE : waitMs;
     }
 
     void reset() {
         waitingSinceMs = NEVER;
-        stuck = false;
+        waitMs = 0;
+        failing = false;
     }
 
-    /// @param holdsUpCommit whether this node has not acknowledged its whole log
-    void observe(State state, boolean holdsUpCommit, long syncedOffset, long lagMs, long nowMs) {
+    /// @param holdsUpCommit whether this node is a primary that has not acknowledged its whole log
+    void observe(State state, boolean holdsUpCommit, long syncedOffset, long nowMs) {
         if (state == State.WORKING && !holdsUpCommit) {
             reset();
             return;
@@ -44,6 +56,7 @@ public final class DiskWatch {
             waitingSinceMs = nowMs;
             lastSyncedOffset = syncedOffset;
         }
-        stuck = nowMs - waitingSinceMs >= (state == State.FAILING ? 1 : HANG_FACTOR) * lagMs;
+        waitMs = nowMs - waitingSinceMs;
+        failing = state == State.FAILING;
     }
 }

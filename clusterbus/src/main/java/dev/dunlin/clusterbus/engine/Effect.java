@@ -13,14 +13,18 @@ import dev.dunlin.clusterbus.wire.PublishBody;
 /// An action that the engine requests, to be carried out in the order of the list.
 ///
 /// Within one step the order is: [Persist] if there is one, [PromoteSelf] or [BeginHistory], the
-/// view, other effects on the data set, links and messages, then deliveries and answers. If this
-/// node only loses slots, a view without the new epochs comes before all of these.
+/// view, other effects on the data set, links and messages, then deliveries and answers. An effect
+/// that needs a saved state comes in the step of that [Event.Saved].
 public sealed interface Effect {
-    /// Write nodes.conf before any later effect is carried out.
+
+    /// Begin to write nodes.conf, and report [Event.Saved] at the end. No other one comes before that.
     ///
     /// @param fsync whether to force it to the disk too, so that a crash cannot undo a vote or a
     ///     promotion
     record Persist(PersistedState state, boolean fsync) implements Effect {}
+
+    /// Begin to sync something without a change, and report [Event.Saved] at the end, as for a [Persist].
+    record TestDisk() implements Effect {}
 
     /// Open a connection. Exactly one [Event.Connected] or [Event.ConnectFailed] follows unless it
     /// is disconnected first.

@@ -46,8 +46,8 @@ public sealed interface Event {
     /// sent.
     record Received(LinkId link, BusMessage message, long nowMs) implements Event {}
 
-    /// A client issued a CLUSTER command; exactly one [Effect.Answer] with this `token` follows in
-    /// the same step.
+    /// A client issued a CLUSTER command; exactly one [Effect.Answer] with this `token` follows when
+    /// all changes so far are saved.
     record CommandIssued(long token, ClusterCommand command, long nowMs) implements Event {}
 
     /// A client published a message. The host itself delivers it to local subscribers.
@@ -83,6 +83,9 @@ public sealed interface Event {
 
     /// Settings were changed at run time.
     record ConfigChanged(EngineConfig config, long nowMs) implements Event {}
+
+    /// The last [Effect.Persist] or [Effect.TestDisk] is complete.
+    record Saved(long nowMs) implements Event {}
 
     /// The data loop has not polled its sockets for longer than the node timeout: the node stops
     /// answering on the bus, so that a replica takes over.

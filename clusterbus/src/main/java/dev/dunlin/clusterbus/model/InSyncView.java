@@ -20,6 +20,9 @@ public record InSyncView(
     /// The view of a shard that has never been lossless.
     public static final InSyncView ASYNC = new InSyncView(0, null, false, null);
 
+    /// Leaves a serial for [#withoutLeadership] between those of two views.
+    public static final int SERIAL_STEP = 2;
+
     /// The time from winning a term until the node restarts or learns that another node has proposed a record.
     ///
     /// @param term the first term of this leadership
@@ -46,6 +49,11 @@ public record InSyncView(
                     .findFirst()
                     .orElse(null);
         }
+    }
+
+    /// {@return the view that follows this one when the term is lost}
+    public InSyncView withoutLeadership() {
+        return leadership == null ? this : new InSyncView(serial + 1, record, lossless, null);
     }
 
     /// {@return whether a primary may serve `slot` as far as this mode is concerned}

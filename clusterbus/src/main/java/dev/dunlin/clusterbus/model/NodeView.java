@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// @param lacksJson whether its last message came from a release of Dunlin without JSON
 /// @param lostAddress where it was before it became `noaddr`; null if it has an address, or lost it before this node started
 /// @param comparedPosition its data when it was our replica, and this node compared the two after a restart; null if it has not
+/// @param offsetIsCommitted whether it is another node, and `offset` is what it has committed as a lossless primary
 public record NodeView(
         NodeId id,
         NodeAddress address,
@@ -54,7 +55,8 @@ public record NodeView(
         @Nullable AnnouncedSize size,
         boolean lacksJson,
         @Nullable NodeAddress lostAddress,
-        @Nullable DataPosition comparedPosition) {
+        @Nullable DataPosition comparedPosition,
+        boolean offsetIsCommitted) {
     /// {@return whether `CLUSTER NODES` calls the node connected}
     public boolean connected() {
         return flags.isMyself() || outboundSinceMs != 0;
@@ -93,6 +95,7 @@ public record NodeView(
                 size,
                 lacksJson,
                 lostAddress,
-                comparedPosition);
+                comparedPosition,
+                offsetIsCommitted);
     }
 }

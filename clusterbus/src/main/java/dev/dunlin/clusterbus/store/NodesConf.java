@@ -8,15 +8,19 @@ import dev.dunlin.clusterbus.model.KeptRecordText;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.PersistedNode;
 import dev.dunlin.clusterbus.model.PersistedState;
+import dev.dunlin.clusterbus.model.ShardRecord;
+import java.util.List;
 import java.util.stream.Collectors;
 
 /// The text of nodes.conf.
 ///
 /// ```
 /// <id> <ip:port@busPort,[hostname][,name=value]*> <flags> <primary|-> <ping-sent> <pong-received> <epoch> <link> [slot ...]
-/// record shard=<id> promised=4 ...       one for each lossless shard; see KeptRecordText
-/// vars currentEpoch 6 lastVoteEpoch 5 [lost <id>]... [cluster <identity>]   NodesConfFile adds a checksum to this line
+/// record shard=<id> promised=4 ...       one for each shard, while any is lossless; see KeptRecordText
+/// vars currentEpoch 6 lastVoteEpoch 5 [lost <id>]... [cluster <identity>] [record shard=<id>/promised=4/...]...
 /// ```
+///
+/// [NodesConfFile] adds a checksum to the last line.
 ///
 /// It is written in the form of Redis 7.2, which Valkey 8 reads too; files of Redis 7.0 are read as
 /// well.
@@ -33,6 +37,10 @@ public final class NodesConf {
 
     static final String RECORD = "record";
     static final String VARS = "vars";
+
+    /// Takes the place of the spaces in a record that is a variable.
+    static final char FIELD_SEPARATOR = '/';
+
     static final String CURRENT_EPOCH = "currentEpoch";
     static final String LAST_VOTE_EPOCH = "lastVoteEpoch";
     static final String LOST = "lost";
@@ -61,7 +69,8 @@ public final class NodesConf {
             }
             text.append('\n');
         }
-        for (KeptRecord kept : state.records()) {
+        boolean needsLines = state.records().stream().anyMatch(kept -> isInForce(kept, state));
+        for (KeptRecord kept : needsLines ? state.records() : List.<KeptRecord>of()) {
             text.append(RECORD).append(' ').append(KeptRecordText.format(kept)).append('\n');
         }
         text.append(VARS).append(' ');
@@ -71,7 +80,19 @@ public final class NodesConf {
         if (state.identity() != null) {
             text.append(' ').append(CLUSTER).append(' ').append(state.identity().text());
         }
+        for (KeptRecord kept : needsLines ? List.<KeptRecord>of() : state.records()) {
+            text.append(' ').append(RECORD).append(' ');
+            text.append(KeptRecordText.format(kept).replace(' ', FIELD_SEPARATOR));
+        }
         return text.append('\n').toString();
+    }
+
+    /// {@return whether a server that ignores this record could lose writes} Redis refuses a file with a `record` line, and skips a variable.
+    private static boolean isInForce(KeptRecord kept, PersistedState state) {
+        ShardRecord record = kept.activeRecord();
+        return record != null
+                && (record.protectsData() || !record.lossless())
+                && state.nodes().stream().anyMatch(node -> record.shard().equals(node.shardId()));
     }
 
     private static void appendNode(StringBuilder text, PersistedNode node, boolean tls) {

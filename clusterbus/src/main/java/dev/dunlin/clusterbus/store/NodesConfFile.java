@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 /// The lock is on a separate file (`nodes.conf.lock`), because a lock on nodes.conf itself would be
 /// lost when that is replaced.
 ///
-/// Thread: one owner, which is the bus loop after the start. Calls wait for the disk.
+/// Thread: one owner, which is the `StateSaver` after the start. Calls wait for the disk.
 public final class NodesConfFile implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodesConfFile.class);
 
@@ -314,6 +314,14 @@ public final class NodesConfFile implements AutoCloseable {
         inCopy = content;
     }
 
+    /// Overwrites the copy with its own content, and syncs it. That needs no space, and an interruption changes nothing.
+    public void syncAgain() throws IOException {
+        if (inCopy != null) {
+            disk.overwrite(synced, inCopy);
+            disk.force(synced);
+        }
+    }
+
     /// Compares both files with what was saved, and saves them again if one differs.
     ///
     /// @param onDamage gets the name of that file
@@ -338,7 +346,9 @@ public final class NodesConfFile implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try (lockChannel) {
-            lock.release();
+            if (lock.isValid()) {
+                lock.release();
+            }
         }
     }
 }

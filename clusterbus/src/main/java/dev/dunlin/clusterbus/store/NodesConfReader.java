@@ -58,7 +58,7 @@ final class NodesConfReader {
             if (fields[0].equals(NodesConf.VARS)) {
                 readVars(fields);
             } else if (fields[0].equals(NodesConf.RECORD)) {
-                readRecord(fields);
+                readRecord(String.join(" ", Arrays.copyOfRange(fields, 1, fields.length)));
             } else {
                 readNode(fields);
             }
@@ -83,11 +83,9 @@ final class NodesConfReader {
                 identity);
     }
 
-    private void readRecord(String[] fields) throws NodesConfException {
+    private void readRecord(String text) throws NodesConfException {
         try {
-            records.add(
-                    KeptRecordText.parse(
-                            String.join(" ", Arrays.copyOfRange(fields, 1, fields.length))));
+            records.add(KeptRecordText.parse(text));
         } catch (IllegalArgumentException broken) {
             throw error("invalid shard record: " + broken.getMessage());
         }
@@ -98,6 +96,8 @@ final class NodesConfReader {
             switch (fields[i]) {
                 case NodesConf.CURRENT_EPOCH -> currentEpoch = number(fields[i + 1]);
                 case NodesConf.LAST_VOTE_EPOCH -> lastVoteEpoch = number(fields[i + 1]);
+                case NodesConf.RECORD ->
+                        readRecord(fields[i + 1].replace(NodesConf.FIELD_SEPARATOR, ' '));
                 case NodesConf.LOST -> lost.add(id(fields[i + 1]));
                 case NodesConf.CLUSTER -> identity = identity(fields[i + 1]);
                 default -> {

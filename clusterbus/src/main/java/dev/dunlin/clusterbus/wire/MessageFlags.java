@@ -29,6 +29,12 @@ public record MessageFlags(int bits) {
     /// The sender's lease is the short one. Only Dunlin sets this bit; other servers ignore it.
     public static final int SHORT_LEASE = 1 << 7;
 
+    /// The sender is a lossless primary, and the offset in its header is committed. Only Dunlin sets this bit; other servers ignore its byte.
+    public static final int COMMITTED = 1 << 11;
+
+    /// The sender's disk hangs or refuses writes. Only Dunlin sets this bit; other servers ignore its byte.
+    public static final int DISK_STUCK = 1 << 12;
+
     /// The sender has the JSON type. Only Dunlin sets this bit; other servers ignore its byte.
     public static final int JSON = 1 << 13;
 
@@ -51,6 +57,8 @@ public record MessageFlags(int bits) {
                         | KEEPER
                         | RECOVERING
                         | SHORT_LEASE
+                        | COMMITTED
+                        | DISK_STUCK
                         | JSON
                         | LOST
                         | SHORT_HEARTBEATS;

@@ -205,10 +205,15 @@ class CommandsTest {
         var config = EngineHarness.config();
         var random = new SplittableRandom(1);
         var engine = new ClusterEngine(config, ClusterEngine.freshState(config, random), random, 1);
-        engine.step(new Event.CommandIssued(1, new ClusterCommand.SetConfigEpoch(7), 2));
+        EngineHarness.stepAndSave(
+                engine, new Event.CommandIssued(1, new ClusterCommand.SetConfigEpoch(7), 2));
         assertThat(engine.view().me().configEpoch()).isEqualTo(7);
         assertThat(engine.view().currentEpoch()).isEqualTo(7);
-        assertThat(engine.step(new Event.CommandIssued(2, new ClusterCommand.SetConfigEpoch(8), 3)))
+        assertThat(
+                        EngineHarness.stepAndSave(
+                                engine,
+                                new Event.CommandIssued(
+                                        2, new ClusterCommand.SetConfigEpoch(8), 3)))
                 .contains(
                         new Effect.Answer(
                                 2,

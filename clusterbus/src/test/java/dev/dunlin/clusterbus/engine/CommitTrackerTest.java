@@ -12,8 +12,11 @@ import dev.dunlin.clusterbus.model.InSyncView;
 import dev.dunlin.clusterbus.model.Member;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CommitTrackerTest {
     private static final long LAG_MS = 250;
@@ -24,6 +27,7 @@ class CommitTrackerTest {
 
     private final CommitTracker tracker = new CommitTracker();
     private long serial;
+    private long nowMs;
 
     private static Member member(char digit) {
         return new Member(new NodeId(String.valueOf(digit).repeat(40)), 1);
@@ -57,7 +61,7 @@ class CommitTrackerTest {
                         record,
                         LAG_MS);
         tracker.apply(
-                new InSyncView(++serial, record, true, leadership), SELF.incarnation(), 100, 0);
+                new InSyncView(++serial, record, true, leadership), SELF.incarnation(), 100, nowMs);
     }
 
     private InSyncStatus status(long logOffset, long nowMs) {
@@ -67,7 +71,7 @@ class CommitTrackerTest {
     @Test
     void givenCommittedWrites_whenAReplicaWithoutThemBecomesAMember_thenAnInvariantBreaks() {
         await(1, ONE);
-        tracker.acknowledgedHere(100);
+        tracker.acknowledgedHere(100, 100);
         tracker.acknowledged(ONE, TERM, 100, 100, 0);
         tracker.acknowledged(TWO, TERM, 99, 100, 0);
 
@@ -86,7 +90,7 @@ class CommitTrackerTest {
     @Test
     void givenANewTerm_whenAMemberHasNotAcknowledgedUnderIt_thenNothingIsCommitted() {
         await(1, ONE);
-        tracker.acknowledgedHere(100);
+        tracker.acknowledgedHere(100, 100);
 
         tracker.acknowledged(ONE, TERM - 1, 100, 100, 0);
         tracker.acknowledged(new Member(ONE.node(), 2), TERM, 100, 100, 0);
@@ -128,6 +132,7 @@ class CommitTrackerTest {
         tracker.disconnected(ONE);
 
         assertThat(status(100, 10_000).late()).isEmpty();
+        tracker.acknowledgedHere(101, 101);
         assertThat(status(101, 10_000).late()).containsExactly(ONE);
     }
 
@@ -145,7 +150,7 @@ class CommitTrackerTest {
     @Test
     void givenTooFewCopies_whenThisNodeHasAWrite_thenOnlyTheInheritedLogIsCommitted() {
         await(2);
-        tracker.acknowledgedHere(110);
+        tracker.acknowledgedHere(110, 110);
 
         assertThat(tracker.committed()).isEqualTo(100);
         assertThat(tracker.stall()).isEqualTo(Stall.COPIES);
@@ -154,6 +159,7 @@ class CommitTrackerTest {
     @Test
     void givenThreeMembersAndTwoRequiredCopies_whenBothReplicasAreLate_thenTheCommitStalls() {
         await(2, ONE, TWO);
+        tracker.acknowledgedHere(110, 110);
         tracker.acknowledged(ONE, TERM, 100, 100, 0);
         status(110, LAG_MS);
         assertThat(tracker.stall()).isEqualTo(Stall.NONE);
@@ -164,6 +170,105 @@ class CommitTrackerTest {
         tracker.acknowledged(TWO, TERM, 110, 110, 2 * LAG_MS);
         status(110, 2 * LAG_MS);
         assertThat(tracker.stall()).isEqualTo(Stall.NONE);
+    }
+
+    /// Writes for `ms`, with a report every 10 ms. TWO keeps up; ONE does so except in the first `stoppedMs` of each `periodMs`.
+    ///
+    /// @return the time of the first report that passes `test`, or -1
+    private long writeUntil(Predicate<InSyncStatus> test, long ms, long stoppedMs, long periodMs) {
+        for (long startMs = nowMs; nowMs < startMs + ms; nowMs += 10) {
+            long offset = 100 + nowMs;
+            tracker.acknowledgedHere(offset, offset);
+            tracker.acknowledged(TWO, TERM, offset, offset, nowMs);
+            if ((nowMs - startMs) % periodMs >= stoppedMs || nowMs == 0) {
+                tracker.acknowledged(ONE, TERM, offset, offset, nowMs);
+            }
+            if (test.test(status(offset, nowMs))) {
+                return nowMs - startMs;
+            }
+        }
+        return -1;
+    }
+
+    private static boolean namesLate(InSyncStatus status) {
+        return !status.late().isEmpty();
+    }
+
+    private static boolean namesNear(InSyncStatus status) {
+        return !status.near().isEmpty();
+    }
+
+    @Test
+    void givenAMemberThatStutters_whenNoWaitIsTooLong_thenItIsLateAndDoesNotReturn() {
+        await(1, ONE, TWO);
+
+        assertThat(writeUntil(CommitTrackerTest::namesLate, 10_000, 200, 220))
+                .isBetween(3 * LAG_MS, 6 * LAG_MS);
+        await(1, TWO);
+
+        assertThat(writeUntil(CommitTrackerTest::namesNear, 60_000, 200, 220)).isEqualTo(-1);
+        assertThat(writeUntil(CommitTrackerTest::namesNear, 10_000, 0, 1)).isBetween(0L, LAG_MS);
+    }
+
+    @Test
+    void givenAMemberThatStallsNowAndThen_whenItGoesOnForLong_thenItIsNeverLate() {
+        await(1, ONE, TWO);
+
+        assertThat(writeUntil(CommitTrackerTest::namesLate, 600_000, 200, 3_000)).isEqualTo(-1);
+    }
+
+    @Test
+    void givenAMemberThatMinCopiesNeeds_whenItStutters_thenWritesAreAccepted() {
+        await(3, ONE, TWO);
+
+        assertThat(writeUntil(CommitTrackerTest::namesLate, 60_000, 200, 220)).isEqualTo(-1);
+        assertThat(tracker.stall()).isEqualTo(Stall.NONE);
+    }
+
+    @Test
+    void givenAMember_whenItIsDroppedAgainAndAgain_thenItWaitsTwiceAsLongEachTime() {
+        for (int factor : List.of(1, 2, 4, 8, 16, 32, 64, 64)) {
+            await(1, ONE, TWO);
+            assertThat(writeUntil(CommitTrackerTest::namesLate, 1_000, 1_000, 1_010)).isPositive();
+            await(1, TWO);
+
+            assertThat(writeUntil(CommitTrackerTest::namesNear, 60_000, 0, 1))
+                    .isEqualTo(factor * LAG_MS);
+        }
+    }
+
+    @Test
+    void givenThatThisNodeHasNotStoredAWrite_whenAMemberLacksItToo_thenThatIsNotLate() {
+        await(1, ONE);
+        tracker.acknowledgedHere(100, 100);
+        tracker.acknowledged(ONE, TERM, 100, 100, 0);
+        status(110, 0);
+
+        assertThat(status(110, 100 * LAG_MS).late()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20000000, 0, 2000", "10, 500, 2000", "10, 5000, 4000"})
+    void givenALargeOrLongWrite_whenAMemberIsSilent_thenItGetsMoreTime(
+            long bytes, long busyMs, long graceMs) {
+        await(1, ONE);
+        tracker.acknowledged(ONE, TERM, 100, 100, 0);
+        tracker.wasBusy(busyMs, 100 + bytes);
+        tracker.acknowledgedHere(100 + bytes, 100 + bytes);
+        status(100 + bytes, 0);
+
+        assertThat(status(100 + bytes, graceMs + LAG_MS - 1).late()).isEmpty();
+        assertThat(status(100 + bytes, graceMs + LAG_MS).late()).containsExactly(ONE);
+    }
+
+    @Test
+    void givenWritesInMemory_whenThisNodeIsLeftAlone_thenOnlySyncedOnesAreCommitted() {
+        await(1, ONE);
+        tracker.acknowledgedHere(120, 110);
+
+        await(1);
+
+        assertThat(tracker.committed()).isEqualTo(110);
     }
 
     @Test

@@ -111,6 +111,7 @@ public final class EngineHarness {
     final List<Effect> effects = new ArrayList<>();
     ClusterView view;
     long nowMs = START_MS;
+    boolean diskHangs;
     private long nextToken = 1;
 
     public static NodeId id(int number) {
@@ -253,9 +254,18 @@ public final class EngineHarness {
         return engine.view().lease().validAt(nowMs);
     }
 
+    /// {@return the effects of `event` with a disk that takes no time}
+    static List<Effect> stepAndSave(ClusterEngine engine, Event event) {
+        var all = new ArrayList<>(engine.step(event));
+        if (all.stream().anyMatch(effect -> effect instanceof Effect.Persist || effect instanceof Effect.TestDisk)) {
+            all.addAll(stepAndSave(engine, new Event.Saved(event.nowMs())));
+        }
+        return all;
+    }
+
     /// Feeds one event to the engine, then what its peers answer at once.
     List<Effect> step(Event event) {
-        List<Effect> mine = engine.step(event);
+        List<Effect> mine = diskHangs ? engine.step(event) : stepAndSave(engine, event);
         effects.addAll(mine);
         var replies = new ArrayList<Event>();
         for (Effect effect : mine) {

@@ -192,9 +192,12 @@ class FailoverElectionTest {
     @Test
     void givenSlowDisk_whenVotesComeLaterThanARetryWould_thenTheyWin() {
         thirdVoter();
+        harness.diskHangs = true;
         primaryFails();
-        // The engine gets no events while the epoch is written to disk.
         harness.nowMs += EngineHarness.NODE_TIMEOUT_MS * 9 / 10;
+        assertThat(harness.sentTo(3, FailoverAuthRequest.class)).isEmpty();
+        harness.diskHangs = false;
+        harness.step(new Event.Saved(harness.nowMs));
 
         vote(3);
         vote(4);

@@ -213,8 +213,9 @@ class WriteLeaseTest {
                         ClusterEngine.freshState(config, random),
                         random,
                         EngineHarness.START_MS);
-        engine.step(new Event.Tick(EngineHarness.START_MS));
-        engine.step(
+        EngineHarness.stepAndSave(engine, new Event.Tick(EngineHarness.START_MS));
+        EngineHarness.stepAndSave(
+                engine,
                 new Event.CommandIssued(
                         1,
                         new ClusterCommand.AddSlots(List.of(new SlotRange(0, 16_383))),

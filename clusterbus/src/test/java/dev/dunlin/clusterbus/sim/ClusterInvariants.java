@@ -9,15 +9,18 @@ import dev.dunlin.clusterbus.engine.Event;
 import dev.dunlin.clusterbus.engine.LinkId;
 import dev.dunlin.clusterbus.engine.VoterSet;
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.KeptRecord;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.PersistedNode;
 import dev.dunlin.clusterbus.model.PersistedState;
+import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.clusterbus.model.WriteLeaseView;
 import dev.dunlin.clusterbus.wire.BusMessage;
 import dev.dunlin.clusterbus.wire.Fail;
 import dev.dunlin.clusterbus.wire.FailoverAuthAck;
 import dev.dunlin.clusterbus.wire.FailoverAuthRequest;
 import dev.dunlin.clusterbus.wire.GossipEntry;
+import dev.dunlin.clusterbus.wire.KeeperMessage;
 import dev.dunlin.clusterbus.wire.MessageFlags;
 import dev.dunlin.clusterbus.wire.Pong;
 import java.util.ArrayList;
@@ -34,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// What must hold in every cluster at every instant, whatever happened to it.
 ///
 /// 1. No two primaries serve the same slot at the same time, and no two ever serve it under the same configEpoch.
-/// 2. A voter votes once per epoch, even across restarts. Its vote and its epoch are on its disk before it sends them.
+/// 2. A voter votes once per epoch, even across restarts. Its vote and its epoch are on its disk before it sends them, and so are a
+///    keeper's promises and records.
 /// 3. currentEpoch, configEpoch and lastVoteEpoch never go back while a process lives, nor below what was on disk when it starts.
 ///    A node shows a configEpoch as its own only when that is on disk.
 /// 4. Once a slot was served under a configEpoch, nobody serves it under an older one: whoever comes back from a disk finds out first
@@ -283,7 +287,7 @@ final class ClusterInvariants {
     /// `node` takes the place of its primary.
     void promoted(SimNode node) {
         SimNode primary = primaryOf(node);
-        if (node.handling instanceof Event.CommandIssued) {
+        if (node.promotedByCommand) {
             // TAKEOVER can make a second majority, which then fails over other shards.
             dispute(SlotSet.ALL, cluster.nodes().toArray(SimNode[]::new));
             return;
@@ -361,6 +365,15 @@ final class ClusterInvariants {
         }
     }
 
+    /// Called in the step that composes a message. It may be sent later, or never.
+    void composed(SimNode node, Effect.Send send) {
+        if (send.message() instanceof Pong pong) {
+            answered(node, send.link(), pong);
+        } else if (send.message() instanceof FailoverAuthAck) {
+            standsByItsPromise(node);
+        }
+    }
+
     void beforeSend(SimNode node, Effect.Send send, PersistedState synced) {
         if (!(send.message() instanceof BusMessage.Headed headed)) {
             return;
@@ -377,9 +390,7 @@ final class ClusterInvariants {
                                     + " before it was on disk");
         }
         switch (headed) {
-            case Pong pong -> answered(node, send.link(), pong);
             case FailoverAuthAck ack -> {
-                standsByItsPromise(node);
                 check(
                         synced.lastVoteEpoch() >= ack.header().currentEpoch(),
                         node,
@@ -400,8 +411,28 @@ final class ClusterInvariants {
                         node,
                         () -> "asked for votes before the epoch was on disk");
             }
+            case KeeperMessage message ->
+                    check(
+                            isOnDisk(node, message, synced),
+                            node,
+                            () -> "spoke of " + message.kept() + " before it was on disk");
             default -> {}
         }
+    }
+
+    /// An answer as a keeper counts as a promise, and as a copy of the record. A proposer counts itself.
+    private static boolean isOnDisk(SimNode node, KeeperMessage message, PersistedState synced) {
+        KeptRecord sent = message.kept();
+        ShardRecord record = sent.record();
+        if (record == null || !record.hasKeeper(node.id())) {
+            return true;
+        }
+        return synced.records().stream()
+                .anyMatch(kept ->
+                        kept.shard().equals(sent.shard())
+                                && !record.isNewerThan(kept.record())
+                                && (message.kind() != KeeperMessage.Kind.REPLY
+                                        || kept.promisedTerm() >= sent.promisedTerm()));
     }
 
     /// Notes the promise that `voter` makes if this is the answer to the ping of a primary, and confirms its lease.

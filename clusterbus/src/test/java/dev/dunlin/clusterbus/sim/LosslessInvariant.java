@@ -13,7 +13,8 @@ import java.util.Set;
 /// The promise of lossless mode: the node that serves a slot has every acknowledged write of it. A write that a client has read counts as
 /// acknowledged.
 ///
-/// A reply shows only writes that `min-copies` nodes have stored, unless its primary has inherited them.
+/// A reply shows only writes that `min-copies` nodes have stored, and that are in two memories or on a disk, unless its primary
+/// has inherited them.
 ///
 /// No fault excuses a loss. The promise ends only when an operator switches the mode off or accepts a loss.
 final class LosslessInvariant {
@@ -103,7 +104,10 @@ final class LosslessInvariant {
                 stored.getOrDefault(termOf(primary), Map.of()).values().stream()
                         .filter(theirs -> theirs >= offset)
                         .count();
-        if (record != null && record.lossless() && copies < record.copiesMin()) {
+        boolean onlyInOneMemory = copies < 2 && primary.host.syncedOffset() < offset;
+        if (record != null
+                && record.lossless()
+                && (copies < record.copiesMin() || onlyInOneMemory)) {
             throw cluster.failure(TOO_FEW_COPIES + ": n" + primary.index + " has " + copies);
         }
     }

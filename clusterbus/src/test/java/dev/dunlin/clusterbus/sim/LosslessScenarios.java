@@ -103,7 +103,7 @@ final class LosslessScenarios {
 
     private void fault() {
         SimNode node = faults.any();
-        switch (random.nextInt(35)) {
+        switch (random.nextInt(39)) {
             case 0, 1 -> cluster.kill(node);
             case 2 -> cluster.powerOff(node);
             case 3 -> cluster.killMidStep(node, random.nextInt(30));
@@ -134,8 +134,31 @@ final class LosslessScenarios {
             case 30 -> relocate();
             case 31, 32 -> stickDisk(node);
             case 33 -> joinAndTakeSlot();
+            case 34 -> stutter(node);
+            case 35, 36 -> node.pauseDisk(true);
+            case 37 -> pauseAllDisks();
             default -> dieAfterDropping(node);
         }
+    }
+
+    private void stutter(SimNode node) {
+        long stoppedMs = 1 + random.nextLong(2 * node.config.lagMs());
+        for (int left = random.nextInt(12); left > 0 && node.running(); left--) {
+            cluster.freeze(node);
+            cluster.runFor(stoppedMs);
+            cluster.thaw(node);
+            cluster.runFor(random.nextInt(150));
+        }
+    }
+
+    /// Half of the time, a node fails during the pause.
+    private void pauseAllDisks() {
+        cluster.nodes().forEach(node -> node.pauseDisk(true));
+        cluster.runFor(random.nextInt(3_000));
+        if (random.nextBoolean()) {
+            hit(faults.any());
+        }
+        faults.inAnyOrder(cluster.members(), node -> node.pauseDisk(false));
     }
 
     /// All shards may then change their keepers at once.
@@ -180,7 +203,7 @@ final class LosslessScenarios {
         cluster.healAll();
         for (SimNode node : cluster.nodes()) {
             node.host.linkCut = false;
-            node.host.inSync.diskIsStuck = false;
+            node.pauseDisk(false);
         }
     }
 
@@ -383,7 +406,7 @@ final class LosslessScenarios {
     }
 
     /// Makes every shard lossless, and waits until its set and its keepers are complete.
-    private static void switchOn(SimCluster cluster, int copiesMin) {
+    static void switchOn(SimCluster cluster, int copiesMin) {
         String missing = null;
         for (int round = 0; round < 300; round++) {
             missing = null;

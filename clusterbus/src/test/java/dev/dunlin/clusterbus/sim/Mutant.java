@@ -64,7 +64,7 @@ record Mutant(String name, List<Edit> edits) {
     /// Runs the simulation with this mistake.
     ///
     /// @param work an empty directory
-    /// @return the first seed that loses an acknowledged write, shows one with too few copies, or lets two nodes serve a slot, or -1 when none up to `seedsMax` does
+    /// @return the first seed that loses an acknowledged write, shows one with too few copies, promises what is not on disk, or lets two nodes serve a slot, or -1 when none up to `seedsMax` does
     long firstLosingSeed(Path work, int seedsMax) throws IOException, ReflectiveOperationException {
         String classPath = System.getProperty("java.class.path");
         compile(work, classPath);
@@ -87,6 +87,7 @@ record Mutant(String name, List<Edit> edits) {
 
                     if (failure.contains(LosslessInvariant.LOSS)
                             || failure.contains(LosslessInvariant.TOO_FEW_COPIES)
+                            || failure.contains(" before it was on disk")
                             || failure.contains(" both serve ")) {
                         return seed;
                     }

@@ -137,8 +137,20 @@ class MutantTest {
                         "the commit does not wait for the primary's disk",
                         new Edit(
                                 "engine/CommitTracker.java",
-                                "long common = ownOffset;",
-                                "long common = leadership.awaited().isEmpty() ? ownOffset : Long.MAX_VALUE;")),
+                                "long common = storedOffset();",
+                                "long common = leadership.awaited().isEmpty() ? storedOffset() : Long.MAX_VALUE;")),
+                Mutant.of(
+                        "a node that is left alone acknowledges from its memory",
+                        new Edit(
+                                "engine/CommitTracker.java",
+                                "isAlone() ? Math.min(ownOffset, ownSyncedOffset) : ownOffset",
+                                "ownOffset")),
+                Mutant.of(
+                        "a keeper answers before it has saved",
+                        new Edit(
+                                "engine/state/HeldMessages.java",
+                                "|| message instanceof KeeperMessage",
+                                "")),
                 Mutant.of(
                         "the commit does not wait for a late member",
                         new Edit(

@@ -553,7 +553,7 @@ final class Scenarios {
         cluster.breakConnections(0);
         for (SimNode node : cluster.nodes()) {
             node.host.linkCut = false;
-            node.host.inSync.diskIsStuck = false;
+            node.pauseDisk(false);
             node.effectsUntilCrash = -1;
             if (node.retired) {
                 cluster.kill(node);

@@ -596,6 +596,12 @@ public final class SimCluster {
         }
     }
 
+    void checkComposed(SimNode node, Effect.Send send) {
+        if (checksSteps) {
+            invariants.composed(node, send);
+        }
+    }
+
     void checkBeforeSend(SimNode node, Effect.Send send, PersistedState synced) {
         if (checksSteps) {
             invariants.beforeSend(node, send, synced);

@@ -30,6 +30,9 @@ final class SimInSync {
     /// Whether the append-only file can be neither written nor synced.
     boolean diskIsStuck;
 
+    /// Whether that is because all syncs hang, also those of nodes.conf. Otherwise the disk is full.
+    boolean diskHangs;
+
     /// The end of the log when this node last began to commit.
     private long inheritedOffset;
 
@@ -76,9 +79,10 @@ final class SimInSync {
     }
 
     InSyncStatus status() {
+        DiskWatch.State trouble = diskHangs ? DiskWatch.State.BACKLOGGED : DiskWatch.State.FAILING;
         // With `always`, the missing syncs show a stuck disk.
         tracker.observeDisk(
-                diskIsStuck && !syncsAlways ? DiskWatch.State.FAILING : DiskWatch.State.WORKING,
+                diskIsStuck && !syncsAlways ? trouble : DiskWatch.State.WORKING,
                 host.syncedOffset(),
                 host.data.offset(),
                 node.nowMs());
@@ -108,9 +112,12 @@ final class SimInSync {
             host.saveNow();
             storedIncarnation = incarnation;
         }
+        if (tracker.isAlone() && !syncsAlways && !diskIsStuck && random.nextBoolean()) {
+            host.saveNow();
+        }
         if (acknowledges()) {
             cluster.lossless.stored(node, node);
-            tracker.acknowledgedHere(durableOffset());
+            tracker.acknowledgedHere(durableOffset(), host.syncedOffset());
             sendReplies();
         }
     }

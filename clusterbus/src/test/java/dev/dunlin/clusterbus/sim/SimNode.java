@@ -20,8 +20,10 @@ import dev.dunlin.clusterbus.wire.BusMessage;
 import dev.dunlin.clusterbus.wire.Fail;
 import dev.dunlin.clusterbus.wire.Pong;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// One process of a simulated cluster: an engine, a disk, a place in the network, and a data node ([SimHost]).
 public final class SimNode {
     private static final long FSYNC_MICROS_MAX = 3_000;
+    private static final long WRITE_MICROS_MAX = 200;
     private static final long LOOKUP_MICROS_MAX = 50_000;
 
     public final int index;
@@ -91,8 +94,22 @@ public final class SimNode {
     /// Events that wait because the process is frozen or busy.
     private final ArrayDeque<Event> pending = new ArrayDeque<>();
 
-    /// Whether the bus loop waits for an fsync.
+    /// Whether the bus loop is in the middle of an effect.
     private boolean busy;
+
+    /// The save that is running, and whether it waits for the end of a pause of the disk.
+    private Effect.@Nullable Persist saving;
+
+    private boolean saveHangs;
+
+    /// Whether that save is a test, which changes nothing.
+    private boolean testsDisk;
+
+    /// The messages that wait in the engine, and were checked when it composed them.
+    private final Set<Effect.Send> composed = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    /// Whether a command, and not an election, has led to the next promotion.
+    boolean promotedByCommand;
 
     private boolean drainScheduled;
 
@@ -180,7 +197,7 @@ public final class SimNode {
 
     /// {@return whether it would process an event at once}
     boolean isIdle() {
-        return running && !frozen && !busy && pending.isEmpty();
+        return running && !frozen && !busy && saving == null && pending.isEmpty();
     }
 
     /// {@return for how long the process has run}
@@ -294,7 +311,15 @@ public final class SimNode {
                 index,
                 event.getClass().getSimpleName().hashCode(),
                 effects.size());
-        perform(effects, 0);
+        if (event instanceof Event.CommandIssued && !me.isPrimary()) {
+            promotedByCommand = engine.view().isPrimary();
+        }
+        for (Effect.Send send : engine.heldMessages()) {
+            if (composed.add(send)) {
+                cluster.checkComposed(this, send);
+            }
+        }
+        perform(effects);
     }
 
     private void note(Event event) {
@@ -343,14 +368,15 @@ public final class SimNode {
                     new Event.PublishRequested(publish.sharded(), publish.body(), nowMs);
             case Event.KeysFound found -> new Event.KeysFound(found.slots(), nowMs);
             case Event.ConfigChanged changed -> new Event.ConfigChanged(changed.config(), nowMs);
+            case Event.Saved _ -> new Event.Saved(nowMs);
             case Event.HostStalled _ -> new Event.HostStalled(nowMs);
             case Event.HostStuck _ -> new Event.HostStuck(nowMs);
             case Event.HostResumed _ -> new Event.HostResumed(nowMs);
         };
     }
 
-    private void perform(List<Effect> effects, int from) {
-        for (int i = from; i < effects.size(); i++) {
+    private void perform(List<Effect> effects) {
+        for (Effect effect : effects) {
             if (effectsUntilCrash == 0) {
                 effectsUntilCrash = -1;
                 cluster.kill(this);
@@ -359,36 +385,64 @@ public final class SimNode {
             if (effectsUntilCrash > 0) {
                 effectsUntilCrash--;
             }
-            Effect effect = effects.get(i);
             perform(effect);
-            if (effect instanceof Effect.Persist(PersistedState _, boolean fsync) && fsync) {
-                // The rest has to wait for the disk, and so has everything that comes after.
-                int next = i + 1;
-                int life = incarnation;
-                busy = true;
-                cluster.clock.after(
-                        1 + random.nextLong(FSYNC_MICROS_MAX),
-                        () -> {
-                            if (running && life == incarnation) {
-                                busy = false;
-                                perform(effects, next);
-                                scheduleDrain();
-                            }
-                        });
-                return;
-            }
         }
         cluster.checkAfterStep(this);
     }
 
+    /// A crash in the middle of a sync may leave the new state.
+    private void save(Effect.Persist persist) {
+        saving = persist;
+        if (persist.fsync() && !testsDisk) {
+ disk.write(persist.state(), false);
+ }
+        int life = incarnation;
+        cluster.clock.after(
+                1 + random.nextLong(persist.fsync() ? FSYNC_MICROS_MAX : WRITE_MICROS_MAX),
+                () -> {
+                    if (life != incarnation) {
+                        return;
+                    }
+                    saveHangs = host.inSync.diskHangs && persist.fsync();
+                    if (!saveHangs) {
+                        saving = null;
+                        if (!testsDisk) {
+ disk.write(persist.state(), persist.fsync());
+ }
+ testsDisk = false;
+                        deliver(new Event.Saved(nowMs()));
+                    }
+                });
+    }
+
+    /// Syncs of all files hang from now on, or go on again.
+    void pauseDisk(boolean paused) {
+        if (paused != host.inSync.diskHangs) {
+            cluster.trace.say(cluster.clock, "n" + index, "--- disk paused=" + paused);
+        }
+        host.inSync.diskHangs = paused;
+        host.inSync.diskIsStuck = paused;
+        if (!paused && saveHangs) {
+            saveHangs = false;
+            save(Objects.requireNonNull(saving));
+        }
+    }
+
     private void perform(Effect effect) {
         switch (effect) {
-            case Effect.Persist(PersistedState state, boolean fsync) -> disk.write(state, fsync);
+            case Effect.Persist persist -> save(persist);
+            case Effect.TestDisk() -> {
+ testsDisk = true;
+ save(new Effect.Persist(disk.synced(), true));
+ }
             case Effect.Connect(LinkId link, NodeId _, String targetIp, int _) ->
                     cluster.connect(this, link, targetIp);
             case Effect.LookUp(NodeId node, String name) -> lookUp(node, name);
             case Effect.Disconnect(LinkId link) -> cluster.network.disconnect(this, link);
             case Effect.Send send -> {
+                if (!composed.remove(send)) {
+                    cluster.checkComposed(this, send);
+                }
                 cluster.checkBeforeSend(this, send, disk.synced());
                 // If the link breaks, the engine hears of it after this step, as on a real bus.
                 busy = true;
@@ -404,6 +458,7 @@ public final class SimNode {
                     host.replicateFrom(primary, fullSync);
             case Effect.PromoteSelf(HistoryStamp stamp) -> {
                 cluster.invariants.promoted(this);
+                promotedByCommand = false;
                 lead(stamp, false);
             }
             case Effect.BeginHistory(HistoryStamp stamp) -> {
@@ -553,6 +608,11 @@ public final class SimNode {
         pending.clear();
         drainScheduled = false;
         busy = false;
+        saving = null;
+        saveHangs = false;
+ testsDisk = false;
+ composed.clear();
+        promotedByCommand = false;
         effectsUntilCrash = -1;
         incarnation++;
         cluster.network.processDied(this);

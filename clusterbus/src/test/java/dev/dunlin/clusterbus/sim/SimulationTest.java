@@ -235,7 +235,8 @@ class SimulationTest {
         cluster.runFor(2_000);
         node.host.saveNow();
         cluster.kill(node);
-        cluster.runFor(300);
+        // It needs up to two ticks to start and to connect.
+        cluster.runFor(node.config.leaseMs() - 3 * node.config.tickIntervalMs());
         cluster.restart(node);
         cluster.runUntilAllAgree(10, TimeUnit.SECONDS);
 

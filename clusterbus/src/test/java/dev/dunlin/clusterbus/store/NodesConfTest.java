@@ -45,6 +45,27 @@ class NodesConfTest {
                     + " 1763822000001 1763822000000 2 disconnected\n"
                     + "vars currentEpoch 6 lastVoteEpoch 5\n\n\n\n";
 
+    @ParameterizedTest
+    @CsvSource({"1, 1, 0-99, true", "0, 0, 0-99, true", "0, 1, 0-99, false", "1, 1, '', false"})
+    void givenARecord_whenItProtectsNoData_thenItIsAVariableThatRedisSkips(
+            int lossless, int written, String slots, boolean hasLine) throws Exception {
+        PersistedState state =
+                NodesConf.read(
+                        """
+                        %1$s 10.0.0.1:7000@17000,,shard-id=%2$s myself,master - 0 0 0 connected
+                        record shard=%2$s promised=7 written=%4$d term=4 version=9 lossless=%3$d primary=%1$s members=%1$s:17 min-copies=1 \
+                        keepers=%1$s next-keepers= slots=%5$s transfers= losses=0
+                        vars currentEpoch 0 lastVoteEpoch 0
+                        """
+                                .formatted(A, B, lossless, written, slots),
+                        false);
+
+        String text = NodesConf.write(state, false);
+
+        assertThat(text.contains("\nrecord ")).isEqualTo(hasLine);
+        assertThat(NodesConf.read(text, false).records()).hasSize(1).isEqualTo(state.records());
+    }
+
     @Test
     void givenTwoClientPorts_whenTheClusterUsesTls_thenItsTlsPortIsTheMainOne() throws Exception {
         String file =

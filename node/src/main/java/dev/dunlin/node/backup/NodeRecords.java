@@ -72,6 +72,7 @@ public final class NodeRecords {
 
     /// {@return completed when the last changes have been written or have failed, which is never if the disk hangs}
     public CompletableFuture<Boolean> close() {
+        restartLosses.store();
         return files.close();
     }
 }

@@ -20,11 +20,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the state of [RestartLossRules] in `nodes.conf.served`.
+/// Keeps the state of [RestartLossRules] and [CommitMarkRules] in `nodes.conf.served`.
 ///
 /// Thread: owned by the node's loop.
 public final class RestartLosses {
@@ -34,7 +35,8 @@ public final class RestartLosses {
     private final StateFiles files;
     private final LongSupplier wallClockMs;
     private final Path file;
-    private final RestartLossRules rules;
+    private RestartLossRules rules = new RestartLossRules(List.of());
+    private CommitMarkRules marks = new CommitMarkRules(List.of());
     private List<String> stored;
 
     RestartLosses(Settings settings, StateFiles files, LongSupplier wallClockMs) {
@@ -42,14 +44,16 @@ public final class RestartLosses {
         this.settings = settings;
         this.files = files;
         file = Path.of(settings.path(Directives.CLUSTER_CONFIG_FILE) + ".served");
-        rules = read();
-        stored = rules.lines();
+        read();
+        stored = lines();
     }
 
-    private RestartLossRules read() {
+    private void read() {
         if (settings.get(Directives.CLUSTER_ENABLED) && Files.exists(file)) {
             try {
-                return new RestartLossRules(TextFiles.read(file).lines().toList());
+                List<String> lines = TextFiles.read(file).lines().toList();
+                rules = new RestartLossRules(lines);
+                marks = new CommitMarkRules(lines);
             } catch (IOException | IllegalArgumentException e) {
                 LOG.warn(
                         "it is unknown whether data was lost file={} reason=\"{}\"",
@@ -57,7 +61,10 @@ public final class RestartLosses {
                         e.getMessage());
             }
         }
-        return new RestartLossRules(List.of());
+    }
+
+    private List<String> lines() {
+        return Stream.concat(rules.lines().stream(), marks.lines().stream()).toList();
     }
 
     /// The node has started.
@@ -116,6 +123,36 @@ public final class RestartLosses {
         }
     }
 
+    /// @param committedOffset the end of the last committed write that the node has; negative if it cannot tell now
+    public void observeCommits(ClusterView view, long committedOffset, long keys, long unixMs) {
+        if (marks.tick(view.inSync().record(), committedOffset, keys, unixMs)) {
+            store();
+        }
+    }
+
+    /// {@return the end of the last write that this node knows to be committed, or 0}
+    public long committedOffset() {
+        return marks.offset();
+    }
+
+    /// The primary of `slots` lacks writes before [#committedOffset].
+    public void committedWritesLost(SlotSet slots, long dataMs, List<KnownCopy> copies) {
+        marks.lost(slots, dataMs, copies)
+                .ifPresent(loss -> {
+                    rules.confirm(loss);
+                    store();
+                    LOG.warn(
+                            "committed writes lost; run clusterctl check reason=\"{}\"",
+                            loss.text());
+                });
+    }
+
+    /// The node is about to load the data of its primary.
+    public void beforeDataReplaced() {
+        marks.clear();
+        store();
+    }
+
     private static Role role(ClusterView view, boolean current, Pairing pairing) {
         ShardRecord record = view.inSync().record();
         if (pairing.role() == Pairing.Role.STANDBY) {
@@ -161,11 +198,13 @@ public final class RestartLosses {
     /// Forgets the slots of a cluster that this node has left.
     void forget() {
         rules.forget();
+        marks.clear();
         store();
     }
 
-    private void store() {
-        List<String> lines = rules.lines();
+    /// Stores what has changed.
+    void store() {
+        List<String> lines = lines();
         if (lines.equals(stored)) {
             return;
         }

@@ -132,7 +132,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
             throws IOException, NodesConfException {
         this.orders = orders;
         this.status = loaded;
-        this.inSyncStatus = InSyncStatus.of(incarnation, false);
+        this.inSyncStatus = InSyncStatus.of(incarnation, false, 0);
         this.tlsCluster = config.tls();
         this.tlsReplication = tlsReplication;
         this.millisSinceLastTurn = millisSinceLastTurn;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.audit.AuditLog;
 import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.backup.NodeRecords;
@@ -25,7 +26,9 @@ import dev.dunlin.node.stored.ConfigurationStore;
 import dev.dunlin.node.tracking.Tracking;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The parts of a node that commands use besides the keyspace.
@@ -89,6 +92,11 @@ public interface NodeServices {
 
     /// {@return the node's membership in its cluster; null without a cluster, and until the node has joined it}
     @Nullable ClusterMember cluster();
+
+    /// Sends a command to another member, with this node's credentials.
+    ///
+    /// @param onFailure gets the reason if it has not succeeded
+    void callPeer(NodeView peer, List<String> command, Consumer<String> onFailure);
 
     /// {@return whether the node belongs to a cluster}
     boolean clusterEnabled();

@@ -7,10 +7,12 @@ import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.engine.CommitTracker;
 import dev.dunlin.clusterbus.engine.CommitTracker.Stall;
 import dev.dunlin.clusterbus.engine.DiskWatch;
+import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.engine.InSyncStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.InSyncView;
 import dev.dunlin.clusterbus.model.Member;
+import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.node.durability.CommitProgress;
 import dev.dunlin.node.loop.NodeLoop;
@@ -19,6 +21,7 @@ import dev.dunlin.node.replication.InSyncPolicy;
 import dev.dunlin.node.replication.ReplicaIdentity;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.replication.ReplicationLog;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,6 +78,7 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
     private final CommitWaits messages = new CommitWaits();
     private final CommitWaits steps = new CommitWaits();
     private final CommitLatency latency = new CommitLatency();
+    private final SlowCommits slowCommits = new SlowCommits();
     private final long waitingBytesMax = HeapBudget.queueBytesMax() / 2;
     private InSyncView view = InSyncView.ASYNC;
     private @Nullable NodeId myself;
@@ -84,6 +88,9 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
 
     private long inheritedOffset;
     private long readWaits;
+    private long tickMs;
+    private long tickOffset;
+    private long longestCommitNs;
     private boolean holdsWrites;
     private boolean dropsMessages;
 
@@ -109,9 +116,22 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
         if (next.record() != null) {
             replication.asPrimary().keepBacklog(true);
         }
-        incarnation.require(next.record() != null);
+        incarnation.require(next.record() != null, isAlone());
         apply(wasCommitting);
         replication.asReplica().inSyncChanged();
+    }
+
+    /// The newest record may not be written yet, so the written one counts too.
+    private boolean isAlone() {
+        InSyncView.Leadership leadership = view.leadership();
+        return isOnlyMember(view.record())
+                || (leadership != null && isOnlyMember(leadership.written()));
+    }
+
+    private boolean isOnlyMember(@Nullable ShardRecord record) {
+        return record != null
+                && record.members().size() == 1
+                && record.members().getFirst().node().equals(myself);
     }
 
     /// This node has a new incarnation, or may acknowledge more.
@@ -161,10 +181,12 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
     /// Called at each tick.
     public void tick() {
         incarnation.check();
+        noteBusyTime();
         advance();
         if (view.record() == null) {
             return;
         }
+        noteSlowCommit();
         tracker.observeDisk(
                 host.diskState(), host.syncedOffset(), log.effectsOffset(), loop.steadyMs());
         report(false);
@@ -179,6 +201,58 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
                     loop.steadyMs());
             dropMessagesIfDue();
         }
+    }
+
+    /// The time that this node has spent in commands is no fault of a disk or a replica, and a replica will need it too.
+    private void noteBusyTime() {
+        long busyMs = loop.steadyMs() - tickMs - (host.isInCommand() ? 0 : NodeLoop.TICK_MS);
+        tickMs = loop.steadyMs();
+        boolean hasWritten = host.isInCommand() || log.effectsOffset() != tickOffset;
+        tickOffset = log.effectsOffset();
+        if (hasWritten && busyMs >= NodeLoop.TICK_MS) {
+            tracker.wasBusy(busyMs, log.effectsOffset());
+            latency.cancel();
+        }
+    }
+
+    private void noteSlowCommit() {
+        latency.tick(loop.steadyMs());
+        longestCommitNs = latency.takeLongestNs();
+        long tookMs = TimeUnit.NANOSECONDS.toMillis(longestCommitNs);
+        String cause = slowCommits.tick(tookMs, waitsFor(), loop.steadyMs());
+        if (!cause.isEmpty()) {
+            LOG.warn("slow commit ms={} waited_for={}", tookMs, cause);
+        }
+    }
+
+    private String waitsFor() {
+        if (!isCommitting() || isCommitted(log.effectsOffset())) {
+            return "";
+        }
+        Member slowest = tracker.slowest();
+        if (slowest != null) {
+            return slowest.node().value();
+        }
+        return stall.cause() == Stall.COPIES ? "copies" : "disk";
+    }
+
+    /// {@return the longest commit that the last tick has found, once; else 0}
+    public long takeLongestCommitNs() {
+        long longest = longestCommitNs;
+        longestCommitNs = 0;
+        return longest;
+    }
+
+    /// {@return the end of the last write that this node has and knows to be committed; negative if it cannot tell now}
+    public long committedWritesOffset(ClusterView cluster, HostStatus status) {
+        NodeView primary = cluster.myPrimary();
+        boolean told =
+                primary != null
+                        && primary.offsetIsCommitted()
+                        && primary.id().equals(status.primary())
+                        && status.link() == HostStatus.Link.UP;
+        long committed = primary != null && told ? primary.offset() : tracker.committed();
+        return Math.min(committed, log.effectsOffset());
     }
 
     /// A script must not see the rules of expiry change while it runs.
@@ -229,7 +303,7 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
             replication.asReplica().acknowledgeIfDue();
             return;
         }
-        tracker.acknowledgedHere(incarnation.acknowledgedOffset());
+        tracker.acknowledgedHere(incarnation.acknowledgedOffset(), host.syncedOffset());
         latency.observe(log.effectsOffset(), tracker.committed(), loop.turnNs());
         if (isCommitting() && !host.isInCommand()) {
             // Otherwise the next writes would be answered before any member has them.
@@ -358,7 +432,7 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
             state = DurabilityFacts.State.WAITING_FOR_COPIES;
         } else if (stall.cause() == Stall.DISK) {
             state = DurabilityFacts.State.WAITING_FOR_DISK;
-        } else if (progress.waitMs() >= host.nodeTimeoutMs()) {
+        } else if (progress.waitMs() >= host.nodeTimeoutMs() && tracker.isHeldUp()) {
             // The late member would have been dropped by now, if the record could be written.
             state = DurabilityFacts.State.WAITING_FOR_KEEPERS;
         }
@@ -372,6 +446,8 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
                 progress.waitMs(),
                 latency.samples(),
                 latency.nanoseconds(),
+                latency.p99Microseconds(),
+                slowCommits.facts(),
                 readWaits);
     }
 

@@ -44,6 +44,7 @@ public final class Incarnation {
     private IncarnationRules rules;
     private IncarnationRules.Strength strength = IncarnationRules.Strength.NONE;
     private boolean isNeeded;
+    private boolean isAlone;
 
     /// Whether the cluster bus has said if the shard is lossless.
     private boolean modeIsKnown;
@@ -82,7 +83,7 @@ public final class Incarnation {
         this.onChange = onChange;
         this.rules = new IncarnationRules(IncarnationFile.random(random), false);
         settings.onChange(this::check, Directives.APPEND_ONLY);
-        settings.onChange(this::check, Directives.APPEND_FSYNC);
+        settings.onChange(this::fsyncChanged, Directives.APPEND_FSYNC);
     }
 
     /// Refuses to start a member of an in-sync set without its append-only file, which would end its membership. Any thread but the loop.
@@ -129,9 +130,28 @@ public final class Incarnation {
                 && settings.get(Directives.APPEND_FSYNC).equals("always");
     }
 
+    /// {@return whether it acknowledges only what it has synced} So does a node that has the only copy, whatever `appendfsync` is.
+    private boolean syncsFirst() {
+        return isOnDisk() || (isAlone && settings.get(Directives.APPEND_ONLY));
+    }
+
+    private void fsyncChanged() {
+        if (strength == IncarnationRules.Strength.DISK && !isAlone && !isOnDisk()) {
+            LOG.warn(
+                    "appendfsync is no longer always, so a crash of all in-sync nodes can lose acknowledged writes");
+        }
+        check();
+    }
+
     /// @param needed whether the shard is lossless or may be
-    void require(boolean needed) {
+    /// @param alone whether this node is the only member of the in-sync set
+    void require(boolean needed, boolean alone) {
+        if (needed && !isNeeded && !settings.get(Directives.APPEND_ONLY)) {
+            LOG.warn(
+                    "this node of a lossless shard has appendonly no, so it cannot accept writes without another in-sync node");
+        }
         isNeeded = needed;
+        isAlone = alone;
         modeIsKnown = true;
         check();
     }
@@ -155,7 +175,7 @@ public final class Incarnation {
 
     /// Writes or deletes the file if that is due. Called at each tick.
     void check() {
-        appendOnly.syncsAreNeeded(isNeeded, isNeeded && isOnDisk());
+        appendOnly.syncsAreNeeded(isNeeded, isNeeded && syncsFirst());
         if (!modeIsKnown) {
             return;
         }
@@ -163,7 +183,9 @@ public final class Incarnation {
             strength = IncarnationRules.Strength.NONE;
         } else {
             strength =
-                    isOnDisk() ? IncarnationRules.Strength.DISK : IncarnationRules.Strength.MEMORY;
+                    syncsFirst()
+                            ? IncarnationRules.Strength.DISK
+                            : IncarnationRules.Strength.MEMORY;
         }
         switch (rules.next(strength, appendOnly.isComplete())) {
             case WAIT -> {}

@@ -24,7 +24,7 @@ public final class StopLimit {
         return steadyMs - sinceMs < limitMs(nodeTimeoutMs);
     }
 
-    static long limitMs(long nodeTimeoutMs) {
+    public static long limitMs(long nodeTimeoutMs) {
         return 2 * Math.clamp(nodeTimeoutMs, TIMEOUT_MS_MIN, Long.MAX_VALUE / 2);
     }
 }

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param inSync whether this node, with its present data, is in the in-sync set
 /// @param commitWaitMs for how long writes have waited without any commit
 /// @param commitNanoseconds the sum over `commitSamples` measured commits
+/// @param commitP99Microseconds of the last one to two minutes; 0 without a commit
 /// @param readWaits how many reads had to wait for a commit
 public record DurabilityFacts(
         @Nullable ShardRecord record,
@@ -29,7 +30,20 @@ public record DurabilityFacts(
         long commitWaitMs,
         long commitSamples,
         long commitNanoseconds,
+        long commitP99Microseconds,
+        Waits waits,
         long readWaits) {
+
+    /// What commits wait for: the id of a replica, `disk` for the primary's own, or `copies` for more members.
+    ///
+    /// @param now the cause at the last tick; empty if nothing waited
+    /// @param slowCommits how many commits of the last minute took half a second or more
+    /// @param slowMs their sum
+    /// @param slowFor the cause of most of that; empty without any
+    /// @param totalsMs the sum of all slow commits, by cause
+    public record Waits(
+            String now, int slowCommits, long slowMs, String slowFor, Map<String, Long> totalsMs) {}
+
     /// What a primary waits for before it serves.
     public enum State {
         OK,
@@ -71,6 +85,11 @@ public record DurabilityFacts(
         fields.put(
                 "durability_commit_microseconds",
                 Long.toString(TimeUnit.NANOSECONDS.toMicros(commitNanoseconds)));
+        fields.put("durability_commit_p99_microseconds", Long.toString(commitP99Microseconds));
+        fields.put("durability_commit_waits_for", commitWaitMs > 0 ? waits.now() : "");
+        fields.put("durability_slow_commits", Integer.toString(waits.slowCommits()));
+        fields.put("durability_slow_commits_ms", Long.toString(waits.slowMs()));
+        fields.put("durability_slow_commits_for", waits.slowFor());
         fields.put("durability_read_waits", Long.toString(readWaits));
         return fields;
     }

@@ -6,11 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// The events that kept the node from serving for `latency-monitor-threshold` or longer, by kind.
 ///
-/// Kinds have Redis's names: `command` and `fast-command`, depending on the command's own flag, and `expire-cycle`.
+/// Kinds have Redis's names: `command` and `fast-command`, depending on the command's own flag, `expire-cycle`, `aof-write` and others.
+/// `commit` is Dunlin's own.
 ///
 /// Thread: owned by the node's loop.
 public final class LatencyMonitor {
@@ -59,6 +61,14 @@ public final class LatencyMonitor {
 
     public void add(String event, long timeSeconds, long latencyMs) {
         events.computeIfAbsent(event, first -> new Event()).add(timeSeconds, latencyMs);
+    }
+
+    /// @param thresholdMs `latency-monitor-threshold`
+    public void addIfSlow(String event, long spentNs, long thresholdMs, long unixMs) {
+        long spentMs = TimeUnit.NANOSECONDS.toMillis(spentNs);
+        if (thresholdMs > 0 && spentMs >= thresholdMs) {
+            add(event, unixMs / 1000, spentMs);
+        }
     }
 
     /// {@return all events by the name of their kind}

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -89,8 +90,8 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
 
     private long retryAtMs;
     private boolean heldWrites;
-    private boolean syncsAreNeeded;
-    private boolean recordsSyncs;
+    private boolean lossless;
+    private boolean commitsWait;
 
     /// @param onProgress called on the loop when replies or writes that waited for the disk may continue
     public AppendOnlyFile(
@@ -132,7 +133,11 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
     }
 
     private FsyncPolicy policy() {
-        return FsyncPolicy.of(settings.get(Directives.APPEND_FSYNC));
+        FsyncPolicy chosen = FsyncPolicy.of(settings.get(Directives.APPEND_FSYNC));
+        if (commitsWait) {
+            return FsyncPolicy.ALWAYS;
+        }
+        return lossless && chosen == FsyncPolicy.NO ? FsyncPolicy.EVERYSEC : chosen;
     }
 
     // ---- At start, and DEBUG LOADAOF ----
@@ -218,7 +223,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
                         loop::submit,
                         this::progressed,
                         () -> loop.submit(this::beforeDataReplaced));
-        begun.recordSyncs(recordsSyncs);
+        begun.recordSyncs(lossless);
         log = begun;
         lastFiles = opened.files();
         return begun;
@@ -264,6 +269,10 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
 
     private void configure() {
         boolean wanted = settings.get(Directives.APPEND_ONLY);
+        if (!wanted && state != State.OFF && lossless) {
+            throw new IllegalArgumentException(
+                    "a node of a lossless shard needs its append-only file; run clusterctl durability async first");
+        }
         if (wanted && state == State.OFF) {
             want(0);
             if (previous != Previous.LOADED && !loading.isDataMissing()) {
@@ -469,11 +478,12 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
         }
     }
 
-    /// @param lossless whether the shard is lossless or may be, so that the node records how much it has synced
-    /// @param commitsWait whether commits wait for syncs, so that `no-appendfsync-on-rewrite` must not suspend them
+    /// @param lossless whether the shard is lossless or may be. The node then records how much it has synced, and no directive suspends syncs
+    /// @param commitsWait whether commits wait for syncs, so that each write is synced at once
     public void syncsAreNeeded(boolean lossless, boolean commitsWait) {
-        recordsSyncs = lossless;
-        syncsAreNeeded = commitsWait;
+        this.lossless = lossless;
+        this.commitsWait = commitsWait;
+        configurePolicy();
         if (log != null) {
             log.recordSyncs(lossless);
         }
@@ -489,7 +499,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
         AofLog current = log;
         if (current != null) {
             current.holdSyncOff(
-                    !syncsAreNeeded
+                    !lossless
                             && settings.get(Directives.NO_APPEND_FSYNC_ON_REWRITE)
                             && (rewrites.isUnderWay() || snapshots.use() == Snapshots.Use.SAVE));
             current.watch();
@@ -585,6 +595,13 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
     }
 
     // ---- What INFO tells ----
+
+    /// See [AofLog#takeLongestWaits].
+    public void takeLongestWaits(ObjLongConsumer<String> each) {
+        if (log != null) {
+            log.takeLongestWaits(each);
+        }
+    }
 
     @Override
     public PersistenceFacts.Aof facts(long steadyMs) {

@@ -39,6 +39,8 @@ public record FullSyncGuard(
             keepDamagedDump(onDone);
         } else if (setAside.mustSaveLostData()) {
             setAside.saveLostData(onDone);
+        } else if (loss == Loss.COMMITTED_WRITES) {
+            setAside.save(REPLACED, onDone);
         } else if (loss == Loss.NONE || host.keepsAcknowledgedWrites()) {
             setAside.awaitCopy(onDone);
         } else if (loss == Loss.PRIMARY_WENT_BACK

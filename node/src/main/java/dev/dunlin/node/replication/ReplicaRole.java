@@ -348,7 +348,11 @@ public final class ReplicaRole {
         public boolean acceptsFullSync(PsyncHandshake.Action.FullSync offer) {
             SyncLossRules.Loss loss =
                     primaryId.isPresent() && !forgetHistory && host.hasKeys()
-                            ? SyncLossRules.of(state.history().id(), state.log().offset(), offer)
+                            ? SyncLossRules.of(
+                                    state.history().id(),
+                                    state.log().offset(),
+                                    host.committedOffset(),
+                                    offer)
                             : SyncLossRules.Loss.NONE;
             bytesToDrop =
                     loss == SyncLossRules.Loss.LAST_WRITES && !host.keepsAcknowledgedWrites()

@@ -83,6 +83,11 @@ public interface ReplicationHost extends SpillHost {
         return false;
     }
 
+    /// {@return the end of the last write that this node knows to be committed in lossless mode, or 0}
+    default long committedOffset() {
+        return 0;
+    }
+
     /// The primary is about to send its data set, for which [#check] is called next.
     default void fullSyncOffered(SyncLossRules.Loss loss) {}
 

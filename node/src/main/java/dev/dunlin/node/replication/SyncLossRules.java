@@ -16,13 +16,20 @@ public final class SyncLossRules {
         UNKNOWN,
 
         /// It lacks writes that no failover explains: the primary has restarted empty, or from older files.
-        PRIMARY_WENT_BACK
+        PRIMARY_WENT_BACK,
+        /// It lacks writes that were committed in lossless mode: a member has started from an old copy of its directory.
+        COMMITTED_WRITES
     }
 
     private SyncLossRules() {}
 
     /// @param own the history of the node's data
-    static Loss of(ReplicationId own, long ownOffset, PsyncHandshake.Action.FullSync offer) {
+    /// @param committedOffset up to where the node knows its log to be committed
+    static Loss of(
+            ReplicationId own,
+            long ownOffset,
+            long committedOffset,
+            PsyncHandshake.Action.FullSync offer) {
         if (own.equals(ReplicationId.DIVERGED)) {
             return Loss.UNKNOWN;
         }
@@ -30,6 +37,9 @@ public final class SyncLossRules {
         long shared = offered.equals(own) ? offer.offset() : offer.sharedOffset().orElse(-1);
         if (shared >= ownOffset) {
             return Loss.NONE;
+        }
+        if ((shared >= 0 ? shared : offer.offset()) < Math.min(ownOffset, committedOffset)) {
+            return Loss.COMMITTED_WRITES;
         }
         long epoch = offered.stamp().epoch();
         // A failover raises the epoch and continues the offset. Other servers name no epoch.

@@ -11,6 +11,7 @@ import dev.dunlin.node.feed.ChangeFeed;
 import dev.dunlin.node.health.Readiness;
 import dev.dunlin.node.loop.Duties;
 import dev.dunlin.node.persistence.LeftoverDump;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The periodic work of a node.
@@ -42,6 +43,7 @@ final class NodeDuties {
                 .add("file checks", parts.fileChecks::tick)
                 .add("setting data aside", parts.setAside::tick)
                 .add("lossless mode", parts.inSync::tick)
+                .add("latency events", this::noteLatencies)
                 .add("the size of commits", parts.commitBatcher::tick)
                 .add("reports to the cluster", parts.clusterOrders::report)
                 .add("the age of the data", this::observeDataAge)
@@ -118,7 +120,26 @@ final class NodeDuties {
                                     : parts.context.dirty(),
                             parts.replication.lastWrite(),
                             parts.loop.unixMs());
+            parts.records
+                    .restartLosses()
+                    .observeCommits(
+                            member.view(),
+                            parts.inSync.committedWritesOffset(member.view(), member.status()),
+                            parts.keyspace.size(),
+                            parts.loop.unixMs());
         }
+    }
+
+    /// These waits end on other threads or in the hot path, where only the longest one is noted.
+    private void noteLatencies() {
+        long thresholdMs = parts.settings.get(Directives.LATENCY_MONITOR_THRESHOLD);
+        ObjLongConsumer<String> note =
+                (event, spentNs) ->
+                        parts.observation
+                                .latency()
+                                .addIfSlow(event, spentNs, thresholdMs, parts.loop.unixMs());
+        parts.appendOnly.takeLongestWaits(note);
+        note.accept("commit", parts.inSync.takeLongestCommitNs());
     }
 
     private void reportHealth() {

@@ -497,7 +497,8 @@ final class NodeParts {
                         loadProgress.files(),
                         setAside,
                         setAsideFiles,
-                        newSetAsideHost()));
+                        newSetAsideHost()),
+                records);
     }
 
     private RoleListener newRoleListener() {

@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 import dev.dunlin.base.UserData;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.replication.ReplicatedCommand;
+import dev.dunlin.node.backup.NodeRecords;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandRunner;
@@ -88,6 +89,7 @@ final class ReplicatedDataSet implements ReplicationHost {
     private final DiskBudget diskBudget;
     private final Executor background;
     private final FullSyncGuard guard;
+    private final NodeRecords records;
     private final Values values;
     private final Args args;
     private final StreamAhead ahead;
@@ -114,8 +116,10 @@ final class ReplicatedDataSet implements ReplicationHost {
             Values values,
             DiskBudget diskBudget,
             Executor background,
-            FullSyncGuard guard) {
+            FullSyncGuard guard,
+            NodeRecords records) {
         this.guard = guard;
+        this.records = records;
         this.loop = loop;
         this.settings = settings;
         this.keyspace = keyspace;
@@ -329,6 +333,11 @@ final class ReplicatedDataSet implements ReplicationHost {
     }
 
     @Override
+    public long committedOffset() {
+        return records.restartLosses().committedOffset();
+    }
+
+    @Override
     public void fullSyncOffered(SyncLossRules.Loss loss) {
         offeredLoss = loss;
     }
@@ -343,9 +352,25 @@ final class ReplicatedDataSet implements ReplicationHost {
                         onDone.accept(problem);
                     } else {
                         guard.before(
-                                rdb, loss, refusal -> onDone.accept(Optional.ofNullable(refusal)));
+                                rdb,
+                                loss,
+                                refusal -> {
+                                    reportIfCommitted(loss);
+                                    onDone.accept(Optional.ofNullable(refusal));
+                                });
                     }
                 });
+    }
+
+    /// After the copy was set aside, so that this is not newer than the loss.
+    private void reportIfCommitted(SyncLossRules.Loss loss) {
+        if (loss == SyncLossRules.Loss.COMMITTED_WRITES) {
+            records.restartLosses()
+                    .committedWritesLost(
+                            guard.host().shardSlots(),
+                            guard.host().dataMs(),
+                            records.knownCopies().backupsAndArchives());
+        }
     }
 
     /// A node without keys has nothing to lose, and does not read the file twice.
@@ -377,6 +402,7 @@ final class ReplicatedDataSet implements ReplicationHost {
         if (appendOnly != null) {
             appendOnly.beforeDataReplaced();
         }
+        records.restartLosses().beforeDataReplaced();
         requireNonNull(listener).beforeDataReplaced();
         keyspace.clear();
         keyspace.libraries().clear();

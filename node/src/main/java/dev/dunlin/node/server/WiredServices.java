@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.audit.AuditLog;
 import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.backup.NodeRecords;
 import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.node.cluster.PeerCall;
+import dev.dunlin.node.cluster.PeerCredentials;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandTable;
 import dev.dunlin.node.command.Migrator;
@@ -12,6 +15,7 @@ import dev.dunlin.node.command.NodeServices;
 import dev.dunlin.node.command.Shutdown;
 import dev.dunlin.node.command.SlotMigrations;
 import dev.dunlin.node.command.stats.KeyspaceStats;
+import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.feed.ChangeFeed;
 import dev.dunlin.node.heap.HeapAccount;
@@ -33,6 +37,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The parts of a running node, as commands see them.
@@ -152,6 +157,27 @@ final class WiredServices implements NodeServices {
     @Override
     public @Nullable ClusterMember cluster() {
         return parts.membership.member();
+    }
+
+    @Override
+    public void callPeer(NodeView peer, List<String> command, Consumer<String> onFailure) {
+        int timeoutMs =
+                (int)
+                        Math.min(
+                                Integer.MAX_VALUE,
+                                parts.settings.get(Directives.CLUSTER_NODE_TIMEOUT));
+        new PeerCall(
+                        peer.id(),
+                        PeerCredentials.of(parts.settings),
+                        command,
+                        timeoutMs,
+                        _ -> {},
+                        onFailure)
+                .send(
+                        parts.loop,
+                        parts.network::toPeer,
+                        peer.address().ip(),
+                        peer.address().port());
     }
 
     @Override

@@ -283,10 +283,10 @@ public final class Defragmentation {
     }
 
     private void note(long spentNs) {
-        long thresholdMs = settings.get(Directives.LATENCY_MONITOR_THRESHOLD);
-        long spentMs = spentNs / NANOS_PER_MILLI;
-        if (thresholdMs > 0 && spentMs >= thresholdMs) {
-            latency.add("active-defrag-cycle", loop.unixMs() / 1000, spentMs);
-        }
+        latency.addIfSlow(
+                "active-defrag-cycle",
+                spentNs,
+                settings.get(Directives.LATENCY_MONITOR_THRESHOLD),
+                loop.unixMs());
     }
 }

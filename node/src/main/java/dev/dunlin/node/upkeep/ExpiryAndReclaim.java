@@ -69,11 +69,11 @@ public final class ExpiryAndReclaim {
     private void expire() {
         long startNs = System.nanoTime();
         expiring = runner.removals().expire(loop.unixMs(), EXPIRE_BUDGET_NS);
-        long spentMs = (System.nanoTime() - startNs) / 1_000_000;
-        long thresholdMs = settings.get(Directives.LATENCY_MONITOR_THRESHOLD);
-        if (thresholdMs > 0 && spentMs >= thresholdMs) {
-            latency.add("expire-cycle", loop.unixMs() / 1000, spentMs);
-        }
+        latency.addIfSlow(
+                "expire-cycle",
+                System.nanoTime() - startNs,
+                settings.get(Directives.LATENCY_MONITOR_THRESHOLD),
+                loop.unixMs());
         if (expiring) {
             loop.submitAfter(
                     EXPIRE_PAUSE_MS,

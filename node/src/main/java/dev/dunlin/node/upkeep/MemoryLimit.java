@@ -362,10 +362,7 @@ public final class MemoryLimit {
     }
 
     private void note(String event, long spentNs) {
-        long thresholdMs = settings.get(Directives.LATENCY_MONITOR_THRESHOLD);
-        long spentMs = spentNs / 1_000_000;
-        if (thresholdMs > 0 && spentMs >= thresholdMs) {
-            latency.add(event, loop.unixMs() / 1000, spentMs);
-        }
+        latency.addIfSlow(
+                event, spentNs, settings.get(Directives.LATENCY_MONITOR_THRESHOLD), loop.unixMs());
     }
 }

@@ -66,7 +66,8 @@ class FailoverRequestTest {
                         null,
                         false,
                         null,
-                        null);
+                        null,
+                        false);
         var answer = new CompletableFuture<String>();
         FailoverRequest.send(
                 loop,

@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.audit.AuditLog;
 import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.backup.NodeRecords;
@@ -203,6 +204,11 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     @Override
     public Optional<DataFormat> formatOfReplicas() {
         return Optional.empty();
+    }
+
+    @Override
+    public void callPeer(NodeView peer, List<String> command, Consumer<String> onFailure) {
+        throw new UnsupportedOperationException("the harness has no cluster");
     }
 
     @Override

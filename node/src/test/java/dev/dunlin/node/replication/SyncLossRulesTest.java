@@ -38,8 +38,25 @@ class SyncLossRulesTest {
                         offset,
                         shared < 0 ? OptionalLong.empty() : OptionalLong.of(shared));
 
-        assertThat(SyncLossRules.of(history(5), 100, offer)).isEqualTo(expected);
-        assertThat(SyncLossRules.of(ReplicationId.DIVERGED, 100, offer))
+        assertThat(SyncLossRules.of(history(5), 100, 0, offer)).isEqualTo(expected);
+        assertThat(SyncLossRules.of(ReplicationId.DIVERGED, 100, 0, offer))
                 .isEqualTo(SyncLossRules.Loss.UNKNOWN);
+    }
+
+    /// The node knows 80 of its 100 bytes to be committed.
+    @ParameterizedTest
+    @CsvSource({"900, 80, false", "900, 79, true", "80, -1, false", "79, -1, true"})
+    void givenCommittedWrites_whenAnOfferLacksOne_thenThatIsTheLoss(
+            long offset, long shared, boolean lost) {
+        var offer =
+                new PsyncHandshake.Action.FullSync(
+                        Optional.of(history(6)),
+                        offset,
+                        shared < 0 ? OptionalLong.empty() : OptionalLong.of(shared));
+
+        assertThat(
+                        SyncLossRules.of(history(5), 100, 80, offer)
+                                == SyncLossRules.Loss.COMMITTED_WRITES)
+                .isEqualTo(lost);
     }
 }

@@ -55,7 +55,8 @@ class SyncRulesTest {
                 null,
                 false,
                 null,
-                null);
+                null,
+                false);
     }
 
     private static NodeView heard(int number, ConfigurationStamp stamp) {

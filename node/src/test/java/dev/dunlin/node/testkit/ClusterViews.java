@@ -50,7 +50,8 @@ public final class ClusterViews {
                 null,
                 false,
                 null,
-                null);
+                null,
+                false);
     }
 
     public static ClusterView of(

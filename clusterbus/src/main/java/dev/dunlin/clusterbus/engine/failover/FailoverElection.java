@@ -104,7 +104,10 @@ public final class FailoverElection {
     /// bound by it for an election timeout, so votes count for that long from here.
     private long decidedMs;
 
-    /// When the request was sent, [#NOT_YET] in the step that sends it.
+    /// The number of the save for which the request waits.
+    private long epochSave;
+
+    /// When the request was sent, or [#NOT_YET].
     private long requestedMs;
 
     /// How long this attempt waits for votes.
@@ -465,7 +468,8 @@ public final class FailoverElection {
         requestedMs = NOT_YET;
         phase = Phase.REQUESTED;
         voteTimeoutMs = manual ? shortTimeoutMs() : retryMs();
-        core.outbox.saveAndSync();
+        epochSave = core.outbox.saves.syncPromise();
+        core.outbox.changed();
         var header = headers.header();
         if (!manual && core.nowMs - primary.failure.failedAtMs <= core.config.nodeTimeoutMs() / 2) {
             // A voter may not know yet that the primary has failed; this arrives before
@@ -485,9 +489,11 @@ public final class FailoverElection {
     }
 
     private void count() {
+        if (!core.outbox.saves.hasEnded(epochSave)) {
+            return;
+        }
         if (requestedMs == NOT_YET) {
-            // The request is sent once its epoch is on disk, and only the step after that knows
-            // the time. Waiting starts here, so that a slow disk does not use up the voters' time.
+            // Waiting starts here, so that a slow disk does not use up the voters' time.
             requestedMs = core.nowMs;
         }
         addOwnVote();

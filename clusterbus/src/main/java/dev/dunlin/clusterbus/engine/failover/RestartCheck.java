@@ -203,7 +203,8 @@ public final class RestartCheck {
     /// A Dunlin replica that is ahead is waited for as long as it answers. Other servers do not
     /// support nominations, and may never run for election.
     private boolean isGivenUp(Node member) {
-        boolean willStand = isAhead(member) && member.details.history != null;
+        boolean willStand =
+                isAhead(member) && member.details.history != null && !member.header.hasStuckDisk();
         long sinceMs = willStand ? member.pings.answeredMs : core.startedMs;
         return core.nowMs - sinceMs
                 > core.config.nodeTimeoutMs()

@@ -171,7 +171,7 @@ public final class Voting {
                                 core.config.electionTimeoutMs())
                         : core.config.electionTimeoutMs();
         primary.vote.voteMayWinUntilMs = core.nowMs + mayWinMs;
-        core.outbox.saveAndSync();
+        core.outbox.saves.syncPromise();
         core.info("failover vote granted candidate=" + candidate.id() + " epoch=" + epoch);
         if (primary.isMyself()) {
             lease.restart();

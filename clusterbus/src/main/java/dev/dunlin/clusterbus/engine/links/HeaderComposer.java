@@ -35,6 +35,9 @@ public final class HeaderComposer {
         Node myself = core.myself();
         Node head = myself.head();
         NodeAddress address = myself.address;
+        long offset = myself.isReplica() ? core.position().offset() : core.status.offset();
+        // A replica must reach the whole log in a manual failover.
+        boolean committed = myself.isPrimary() && !paused && core.inSync.committedOffset() >= 0;
         int messageFlags =
                 MessageFlags.EXT_DATA
                         | MessageFlags.SHORT_LEASE
@@ -43,13 +46,15 @@ public final class HeaderComposer {
                         | MessageFlags.SHORT_HEARTBEATS
                         | (core.records.isMember() ? MessageFlags.IN_SYNC : 0)
                         | (core.voters.set() == VoterSet.ALL ? MessageFlags.ALL_VOTE : 0)
+                        | (core.diskIsStuck ? MessageFlags.DISK_STUCK : 0)
+                        | (committed ? MessageFlags.COMMITTED : 0)
                         | (paused ? MessageFlags.PAUSED : 0)
                         | (core.recovering ? MessageFlags.RECOVERING : 0);
         return new BusHeader(
                 myself.id(),
                 core.table.currentEpoch(),
                 myself.claimEpoch(),
-                myself.isReplica() ? core.position().offset() : core.status.offset(),
+                committed ? core.inSync.committedOffset() : offset,
                 head.slots(),
                 myself.isReplica() && myself.primary != null ? myself.primary.id() : null,
                 core.config.announced().ip(),

@@ -11,8 +11,8 @@ import dev.dunlin.clusterbus.model.ShardRecord;
 /// Decides when a lossless primary whose disk is stuck gives up its term. `RestartCheck` then declares it failed, and an ordinary election
 /// follows. None of this needs the primary's disk.
 ///
-/// It does so only if the shard can accept writes afterwards: a member has acknowledged the whole log and may be elected, and
-/// `min-copies` members remain. If no member takes over in time, the primary wins its term again and retries later.
+/// It does so only if the shard can accept writes afterwards: a member has acknowledged the whole log and may be elected,
+/// `min-copies` members remain, and their disks work, like those of enough keepers and voters. If no member takes over in time, the primary wins its term again and retries later.
 public final class DiskFailover {
     /// How many node timeouts the members have to take over.
     private static final int ELECTION_TIMEOUTS = 2;
@@ -58,13 +58,25 @@ public final class DiskFailover {
         return core.nowMs >= retryMs
                 && record.lossless()
                 && lease.held()
-                && KeeperChoice.areReachable(record, core.table)
+                && KeeperChoice.areReachable(record, core)
+                && hasVoters()
                 && record.members().stream().filter(this::isCandidate).count() >= record.copiesMin()
                 && record.members().stream().anyMatch(this::mayBeElected);
     }
 
+    private boolean hasVoters() {
+        return core.table.nodes().stream()
+                        .filter(node ->
+                                core.voters.contains(node) && KeeperChoice.works(core, node))
+                        .count()
+                >= core.voters.quorum();
+    }
+
     private boolean isCandidate(Member member) {
-        return core.inSync.candidates().contains(member);
+        Node node = core.table.find(member.node());
+        return core.inSync.candidates().contains(member)
+                && node != null
+                && KeeperChoice.works(core, node);
     }
 
     private boolean mayBeElected(Member member) {
@@ -73,6 +85,6 @@ public final class DiskFailover {
                 && node != null
                 && node.primary == core.myself()
                 && node.header.isInSync
-                && !node.has(NodeFlags.PFAIL | NodeFlags.FAIL | NodeFlags.NO_FAILOVER);
+                && !node.has(NodeFlags.NO_FAILOVER);
     }
 }

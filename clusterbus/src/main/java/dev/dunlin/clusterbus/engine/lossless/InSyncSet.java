@@ -4,6 +4,7 @@ package dev.dunlin.clusterbus.engine.lossless;
 import dev.dunlin.clusterbus.engine.liveness.WriteLease;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Node;
+import dev.dunlin.clusterbus.engine.state.Saves;
 import dev.dunlin.clusterbus.model.Member;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import java.util.ArrayList;
@@ -14,10 +15,14 @@ import org.jspecify.annotations.Nullable;
 /// - The primary waits for a member until the record without it is written.
 /// - A late member stays if the set would fall below `min-copies`. Nothing is committed without it, so it can still be elected. It is
 ///   dropped only for a full sync, or when an operator releases it.
+/// - A late member stays until our own disk has passed a test. If that takes long, the member gets more time, because it may be on
+///   the same storage.
 /// - It waits for a joining replica first. The record with it is proposed when it has everything that is committed.
 /// - A member that has not connected in this leadership may be a former primary that still serves reads. It is dropped only after we
 ///   have held the lease for as long as the other node's lease can last.
 final class InSyncSet {
+    private static final long QUICK_TEST_MS = 100;
+
     private final Core core;
     private final Terms terms;
     private final WriteLease lease;
@@ -28,6 +33,12 @@ final class InSyncSet {
 
     /// A replica that was too slow does not join again before this.
     private long joinAfterMs;
+
+    /// The number of the test of our disk, or 0; when it began; and from when late members may be dropped.
+    private long testSave;
+
+    private long testMs;
+    private long dropAfterMs = Long.MAX_VALUE;
 
     InSyncSet(Core core, Terms terms, WriteLease lease, Departures departures) {
         this.core = core;
@@ -56,6 +67,7 @@ final class InSyncSet {
                             ? Math.min(absentUntilMs, core.nowMs + core.config.leaseMs())
                             : Long.MAX_VALUE;
         }
+        testDisk();
         ShardRecord record = terms.changeable();
         if (record != null
                 && record.lossless()
@@ -65,13 +77,32 @@ final class InSyncSet {
         }
     }
 
+    private void testDisk() {
+        Saves saves = core.outbox.saves;
+        ShardRecord held = terms.held();
+        if (held == null || core.inSync.late().stream().noneMatch(held.members()::contains)) {
+            testSave = 0;
+            dropAfterMs = Long.MAX_VALUE;
+        } else if (testSave == 0) {
+            testSave = saves.test();
+            testMs = core.nowMs;
+        } else if (dropAfterMs == Long.MAX_VALUE && saves.hasEnded(testSave)) {
+            long tookMs = core.nowMs - testMs;
+            dropAfterMs =
+                    core.nowMs
+                            + (tookMs < QUICK_TEST_MS
+                                    ? 0
+                                    : Math.min(2 * tookMs, core.config.lagMs()));
+        }
+    }
+
     private boolean drop(ShardRecord record) {
         if (!lease.held()) {
             return false;
         }
         for (Member member : record.members()) {
             boolean late =
-                    core.inSync.late().contains(member)
+                    (core.inSync.late().contains(member) && core.nowMs >= dropAfterMs)
                             || (core.inSync.absent().contains(member)
                                     && core.nowMs >= absentUntilMs);
             boolean stays =

@@ -62,12 +62,15 @@ final class InSyncViews {
         if (known != null && isOfNewShard(known, shown)) {
             // The record was stored lazily while it was that of another shard. A replica
             // acknowledges only under a term on its disk.
-            core.outbox.saveAndSync();
+            core.outbox.saves.syncOwnRecord();
         }
         boolean lossless = (known != null && known.lossless()) || (held != null && held.lossless());
         view =
                 new InSyncView(
-                        view.serial() + 1, known, lossless, held == null ? null : leadership(held));
+                        view.serial() + InSyncView.SERIAL_STEP,
+                        known,
+                        lossless,
+                        held == null ? null : leadership(held));
         core.outbox.changed();
     }
 

@@ -3,28 +3,19 @@ package dev.dunlin.clusterbus.engine.lossless;
 
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
-import dev.dunlin.clusterbus.engine.state.ClusterTable;
+import dev.dunlin.clusterbus.engine.liveness.DiskReports;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Node;
-import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 
-/// Chooses the keepers of our shard, and replaces them one at a time.
-///
-/// Keepers in different zones and on different machines come first, then the other primaries with slots, then this one. A shard needs
-/// a majority of those primaries anyway, so in a cluster of three shards such keepers fail only when the cluster does. In a larger cluster,
-/// the failure of this primary costs its shard no keeper.
+/// Chooses the keepers of our shard, and replaces them one at a time for as long as that raises their [KeeperRating].
 ///
 /// A change takes two records. The first names the old and the new keepers, and needs a majority of both.
 final class KeeperChoice {
     /// How many node timeouts a failed keeper has to come back.
     private static final int FAILED_TIMEOUTS = 2;
-
-    private static final int USABLE_WEIGHT = 100;
-    private static final int PLACE_WEIGHT = 10;
 
     private final Core core;
     private final Terms terms;
@@ -39,29 +30,33 @@ final class KeeperChoice {
 
     /// {@return the best keepers for a shard that has none; fewer than [ShardRecord#KEEPERS] if too few nodes are fit}
     List<NodeId> choose() {
+        var rating = new KeeperRating(core);
         List<NodeId> chosen = List.of();
         for (int i = 0; i < ShardRecord.KEEPERS; i++) {
-            chosen = bestWithOneMore(chosen, chosen);
+            chosen = bestWithOneMore(rating, chosen, chosen);
         }
         return chosen;
     }
 
     /// {@return whether a majority of each list of keepers seems to be up}
-    static boolean areReachable(ShardRecord record, ClusterTable table) {
-        return isReachable(record.keepers(), table)
-                && (record.nextKeepers().isEmpty() || isReachable(record.nextKeepers(), table));
+    static boolean areReachable(ShardRecord record, Core core) {
+        return isReachable(record.keepers(), core)
+                && (record.nextKeepers().isEmpty() || isReachable(record.nextKeepers(), core));
     }
 
-    private static boolean isReachable(List<NodeId> nodes, ClusterTable table) {
+    private static boolean isReachable(List<NodeId> nodes, Core core) {
         long reachable =
                 nodes.stream()
-                        .map(table::find)
-                        .filter(node ->
-                                node != null
-                                        && (node.isMyself()
-                                                || !node.has(NodeFlags.PFAIL | NodeFlags.FAIL)))
+                        .map(core.table::find)
+                        .filter(node -> node != null && works(core, node))
                         .count();
         return reachable > nodes.size() / 2;
+    }
+
+    /// {@return whether `node` seems to be up, with a disk that works}
+    static boolean works(Core core, Node node) {
+        return (node.isMyself() || !node.has(NodeFlags.PFAIL | NodeFlags.FAIL))
+                && DiskReports.canSave(core, node);
     }
 
     /// Does what is due. Called at the end of every step of the engine.
@@ -73,7 +68,7 @@ final class KeeperChoice {
         if (!record.nextKeepers().isEmpty()) {
             terms.propose(record.withKeepers(record.nextKeepers(), List.of()));
             dueMs = 0;
-        } else if (core.nowMs >= dueMs) {
+        } else if (core.nowMs >= dueMs && !core.diskIsStuck) {
             dueMs = core.nowMs + core.config.heartbeatIntervalMs();
             List<NodeId> better = improved(record.keepers());
             if (!better.equals(record.keepers())) {
@@ -84,12 +79,17 @@ final class KeeperChoice {
     }
 
     private List<NodeId> improved(List<NodeId> keepers) {
+        var rating = new KeeperRating(core);
         List<NodeId> best =
-                keepers.size() < ShardRecord.KEEPERS ? bestWithOneMore(keepers, keepers) : keepers;
+                keepers.size() < ShardRecord.KEEPERS
+                        ? bestWithOneMore(rating, keepers, keepers)
+                        : keepers;
         for (NodeId leaving : keepers) {
             best =
                     bestWithOneMore(
-                            keepers.stream().filter(id -> !id.equals(leaving)).toList(), best);
+                            rating,
+                            keepers.stream().filter(id -> !id.equals(leaving)).toList(),
+                            best);
         }
         // A lost keeper goes also when no other node can replace it.
         return best.equals(keepers)
@@ -99,16 +99,17 @@ final class KeeperChoice {
 
     /// {@return `staying` with one more node, if that is better than `best`; or else `best`} The search begins at this node, so
     /// that shards choose different nodes.
-    private List<NodeId> bestWithOneMore(List<NodeId> staying, List<NodeId> best) {
+    private List<NodeId> bestWithOneMore(
+            KeeperRating rating, List<NodeId> staying, List<NodeId> best) {
         List<Node> nodes = core.table.nodes();
         int first = nodes.indexOf(core.myself());
-        int bestScore = score(best);
+        int bestScore = rating.of(usable(best));
         for (int i = 0; i < nodes.size(); i++) {
             Node node = nodes.get((first + i) % nodes.size());
             if (isFit(node) && !staying.contains(node.id())) {
                 var keepers = new ArrayList<>(staying);
                 keepers.add(node.id());
-                int score = score(keepers);
+                int score = rating.of(usable(keepers));
                 if (score > bestScore) {
                     best = keepers;
                     bestScore = score;
@@ -120,48 +121,23 @@ final class KeeperChoice {
 
     private boolean isFit(Node node) {
         return !departures.contains(node.id())
+                && works(core, node)
                 && (node.isMyself()
-                        || (node.header.isKeeperCapable
-                                && node.linked()
-                                && !node.has(
-                                        NodeFlags.PFAIL | NodeFlags.FAIL | NodeFlags.HANDSHAKE)));
+                        || (node.header.isKeeperCapable && node.linked() && !node.inHandshake()));
     }
 
-    private int score(List<NodeId> keepers) {
-        int score = 0;
-        var zones = new HashSet<Integer>();
-        var machines = new HashSet<Location>();
-        for (NodeId id : keepers) {
-            Node node = core.table.find(id);
-            boolean lost =
-                    node == null
-                            || (node.isFailed()
-                                    && core.nowMs - node.failure.failedAtMs
-                                            > FAILED_TIMEOUTS * core.config.nodeTimeoutMs());
-            if (node != null && !lost && !departures.contains(id)) {
-                int zone = node.details.location.zone();
-                score +=
-                        USABLE_WEIGHT
-                                + (zone != 0 && zones.add(zone) ? PLACE_WEIGHT : 0)
-                                + (machines.add(machineOf(node)) ? PLACE_WEIGHT : 0)
-                                + roleWeight(node);
-            }
-        }
-        return score;
+    /// {@return those of `keepers` that may stay}
+    private List<Node> usable(List<NodeId> keepers) {
+        return keepers.stream()
+                .filter(id -> !departures.contains(id))
+                .map(core.table::find)
+                .filter(node -> node != null && !isGivenUp(node))
+                .toList();
     }
 
-    private static int roleWeight(Node node) {
-        if (!node.leadsSlots()) {
-            return 0;
-        }
-        return node.isMyself() ? 1 : 2;
-    }
-
-    /// A node that does not name its machine is taken to share it with the nodes of the same zone and IP address.
-    private static Location machineOf(Node node) {
-        Location named = node.details.location;
-        return named.machine() != 0
-                ? named
-                : new Location(named.zone(), node.address.ip().hashCode());
+    private boolean isGivenUp(Node node) {
+        long beforeMs = core.nowMs - FAILED_TIMEOUTS * core.config.nodeTimeoutMs();
+        return (node.isFailed() && node.failure.failedAtMs < beforeMs)
+                || (node.header.hasStuckDisk() && node.header.diskStuckSinceMs < beforeMs);
     }
 }

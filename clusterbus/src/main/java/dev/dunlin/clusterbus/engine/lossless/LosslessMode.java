@@ -122,7 +122,7 @@ public final class LosslessMode {
         if (record == null) {
             return CommandResult.error("This shard is not in lossless mode");
         }
-        boolean hasKeepers = KeeperChoice.areReachable(record, core.table);
+        boolean hasKeepers = KeeperChoice.areReachable(record, core);
         Node primary = core.myself().primary;
         boolean isLed =
                 primary != null && !primary.isFailed() && primary.header.recoveringSinceMs == 0;

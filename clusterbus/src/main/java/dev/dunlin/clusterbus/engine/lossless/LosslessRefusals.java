@@ -12,10 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Refuses the CLUSTER subcommands that would bypass a shard's record in lossless mode.
 public final class LosslessRefusals {
-    private static final CommandResult ONLY_WHOLE_SLOTS =
-            CommandResult.error(
-                    "In lossless mode, slots change their owner only by CLUSTER MIGRATESLOTS");
-
     private LosslessRefusals() {}
 
     /// {@return the error for `command`, or null when it may run}
@@ -29,7 +25,9 @@ public final class LosslessRefusals {
                     ClusterCommand.SetSlotImporting _,
                     ClusterCommand.SetSlotNode _,
                     ClusterCommand.TakeSlots _ ->
-                    active || takesLosslessSlots(command, core) ? ONLY_WHOLE_SLOTS : null;
+                    active || takesLosslessSlots(command, core)
+                            ? CommandResult.ONLY_WHOLE_SLOTS
+                            : null;
             case ClusterCommand.Forget(String node) -> ifNeeded(NodeId.parse(node), core);
             case ClusterCommand.LeaveShard _ ->
                     core.myself().isReplica() ? ifNeeded(core.myself().id(), core) : null;
@@ -88,7 +86,9 @@ public final class LosslessRefusals {
                         + (record.hasMember(node) ? "member" : "keeper")
                         + " of the lossless shard of "
                         + record.primary()
-                        + ". Send CLUSTER DURABILITY RELEASE "
+                        + ". Send "
+                        + CommandResult.RELEASE
+                        + " "
                         + node
                         + " to that primary, then try again");
     }

@@ -66,6 +66,30 @@ public final class ModeSwitch {
         return CommandResult.OK;
     }
 
+    /// The answer OK says that both shards are lossless, or that ours has begun to switch.
+    public CommandResult match(ClusterCommand.MatchDurability command) {
+        Node source = core.table.find(command.source());
+        if (source == null) {
+            return CommandResult.error("I don't know about node " + command.source());
+        }
+        ShardRecord theirs = core.records.losslessOf(source);
+        boolean isLossless = core.records.mine() != null;
+        if (theirs == null || (!isLossless && core.myself().leadsSlots())) {
+            return CommandResult.error(
+                    "Slots migrate only between shards of the same durability. Run clusterctl durability lossless, or async");
+        }
+        if (isLossless || wanted != null) {
+            return CommandResult.OK;
+        }
+        if (core.table.shardPeers().size() + 1 < theirs.copiesMin()) {
+            return CommandResult.error(
+                    "The source has min-copies "
+                            + theirs.copiesMin()
+                            + ". Add the replicas of this node before it gets slots");
+        }
+        return set(new ClusterCommand.SetDurability(true, theirs.copiesMin()));
+    }
+
     private boolean isMigrating(ShardRecord record) {
         ShardRecord pending = terms.pending();
         return !record.transfers().isEmpty()

@@ -68,7 +68,8 @@ public final class RecordExchange {
             myself.shardId(record.shard());
             primary.touch();
             myself.touch();
-            core.outbox.saveAndSync();
+            core.outbox.saves.syncOwnRecord();
+            core.outbox.changed();
         }
     }
 

@@ -20,6 +20,7 @@ import dev.dunlin.clusterbus.engine.links.HeaderComposer;
 import dev.dunlin.clusterbus.engine.links.Heartbeats;
 import dev.dunlin.clusterbus.engine.links.Links;
 import dev.dunlin.clusterbus.engine.links.Publisher;
+import dev.dunlin.clusterbus.engine.liveness.DiskReports;
 import dev.dunlin.clusterbus.engine.liveness.FailureDetection;
 import dev.dunlin.clusterbus.engine.liveness.LeaseGrants;
 import dev.dunlin.clusterbus.engine.liveness.WriteLease;
@@ -39,6 +40,7 @@ import dev.dunlin.clusterbus.engine.slots.StrayKeys;
 import dev.dunlin.clusterbus.engine.slots.UnfinishedImports;
 import dev.dunlin.clusterbus.engine.state.ClusterState;
 import dev.dunlin.clusterbus.engine.state.Core;
+import dev.dunlin.clusterbus.engine.state.Link;
 import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.PersistedState;
@@ -64,8 +66,8 @@ public final class ClusterEngine {
     private final WriteLease lease;
     private final ClusterState state;
 
-    /// The last view that was published.
-    private @Nullable ClusterView shown;
+    private final ViewGate gate;
+    private final DiskReports diskReports;
 
     private final FailoverElection election;
     private final ManualFailover manualFailover;
@@ -158,6 +160,8 @@ public final class ClusterEngine {
                         manualFailover,
                         lossless.exchange);
         views = new ViewBuilder(core, this.state, lease, manualFailover, lossless);
+        gate = new ViewGate(core.outbox.saves);
+        diskReports = new DiskReports(core, heartbeats);
         core.myself().set(NodeFlags.LIGHT_PUBLISH);
         adminCommands.configured(config);
     }
@@ -208,6 +212,10 @@ public final class ClusterEngine {
             case Event.AddressesFound answer -> lookups.found(answer);
             case Event.KeysFound found -> strayKeys.found(found.slots());
             case Event.ConfigChanged changed -> adminCommands.configured(changed.config());
+            case Event.Saved _ -> {
+                core.outbox.saved();
+                gate.saveEnded();
+            }
             case Event.HostStalled _ -> stalled();
             case Event.HostStuck _ -> failures.declareMyselfFailed();
             case Event.HostResumed _ -> resumed();
@@ -231,7 +239,9 @@ public final class ClusterEngine {
             start();
         }
         membership.tick();
+        closeLinksWithLostHeartbeats();
         if (!core.outbox.muted()) {
+            diskReports.tick();
             losses.tick();
             lookups.tick();
             failures.tick();
@@ -245,9 +255,18 @@ public final class ClusterEngine {
         }
     }
 
+    private void closeLinksWithLostHeartbeats() {
+        for (LinkId id : core.outbox.held.expire(core.nowMs - core.config.nodeTimeoutMs())) {
+            Link link = links.find(id);
+            if (link != null) {
+                links.disconnect(link);
+            }
+        }
+    }
+
     private void start() {
         started = true;
-        core.outbox.save();
+        core.outbox.saveFirst();
         Node primary = core.myself().primary;
         if (primary != null) {
             core.outbox.host(Roles.follow(primary, false));
@@ -315,6 +334,7 @@ public final class ClusterEngine {
             case ClusterCommand.WithdrawSlots withdraw -> lossless.transfers.withdraw(withdraw);
             case ClusterCommand.PrepareSlots prepare -> lossless.transfers.prepare(prepare);
             case ClusterCommand.SetDurability set -> lossless.modeSwitch.set(set);
+            case ClusterCommand.MatchDurability match -> lossless.modeSwitch.match(match);
             case ClusterCommand.ReleaseNode release -> lossless.release(release);
             case ClusterCommand.DeclareLost declare -> losses.declare(declare);
             case ClusterCommand.AcceptLoss _ -> lossless.acceptLoss();
@@ -348,21 +368,40 @@ public final class ClusterEngine {
         lossless.changeRecord();
         state.evaluateIfNeeded(lease.isAwaited());
         identity.step();
-        core.outbox.saveWhatIsDue(core.nowMs);
-        Effect.Persist persist =
-                core.outbox.wantsSave()
-                        ? new Effect.Persist(
-                                StateFile.save(core.table, core.records.all(), core.lost.all())
-                                        .withIdentity(core.identity),
-                                core.outbox.wantsSync())
-                        : null;
-        if (!core.outbox.wantsView()) {
-            return core.outbox.take(null, persist, null);
+        Effect toDisk = nextForDisk();
+        ClusterView view = core.outbox.wantsView() ? gate.pass(views.build()) : null;
+        return core.outbox.take(toDisk, view, core.nowMs);
+    }
+
+    private @Nullable Effect nextForDisk() {
+        if (core.outbox.saves.isDue(core.nowMs)) {
+            return beginSave();
         }
-        ClusterView view = views.build();
-        ClusterView early =
-                persist == null || shown == null ? null : ViewBuilder.beforeSaving(shown, view);
-        shown = view;
-        return core.outbox.take(early, persist, view);
+        return core.outbox.saves.beginsTest(core.nowMs) ? new Effect.TestDisk() : null;
+    }
+
+    private Effect.Persist beginSave() {
+        gate.saveBegins(lossless.view());
+        return new Effect.Persist(
+                StateFile.save(core.table, core.records.all(), core.lost.all())
+                        .withIdentity(core.identity),
+                core.outbox.saves.begin(core.nowMs));
+    }
+
+    /// Call this instead of a next step when the bus stops.
+    ///
+    /// @return the save that must follow a running one, or null if nothing has changed since
+    public Effect.@Nullable Persist lastSave() {
+        return core.outbox.saves.hasUnsaved() ? beginSave() : null;
+    }
+
+    /// {@return whether the effects of the first tick are still to come}
+    public boolean isStarting() {
+        return !started || core.outbox.saves.awaitsBinding() || !gate.hasShownAny();
+    }
+
+    /// {@return the messages that wait for a save}
+    public List<Effect.Send> heldMessages() {
+        return core.outbox.held.all();
     }
 }

@@ -128,7 +128,7 @@ final class Inbox {
             return;
         }
         node.pings.heard(core.nowMs);
-        core.outbox.answer(new Effect.Deliver(message.sharded(), message.body()));
+        core.outbox.deliver(new Effect.Deliver(message.sharded(), message.body()));
     }
 
     private void headed(Link link, BusMessage.Headed message) {
@@ -250,7 +250,7 @@ final class Inbox {
         if (header.isPrimary() && header.configEpoch() > sender.configEpoch) {
             sender.configEpoch = header.configEpoch();
             sender.touch();
-            core.outbox.saveAndSync();
+            core.outbox.syncEpochOf(sender);
         }
 
         recovering(sender, header.messageFlags().has(MessageFlags.RECOVERING));
@@ -285,7 +285,7 @@ final class Inbox {
 
     private void deliver(@Nullable Node sender, Effect.Deliver delivery) {
         if (sender != null) {
-            core.outbox.answer(delivery);
+            core.outbox.deliver(delivery);
         }
     }
 

@@ -3,7 +3,6 @@ package dev.dunlin.clusterbus.engine.machine;
 
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.RoleRecord;
-import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.failover.ManualFailover;
 import dev.dunlin.clusterbus.engine.liveness.WriteLease;
 import dev.dunlin.clusterbus.engine.lossless.LosslessMode;
@@ -17,7 +16,6 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// Builds views. Each shares with the one before it whatever did not change.
 final class ViewBuilder {
@@ -86,35 +84,6 @@ final class ViewBuilder {
                 lossless.view(),
                 core.identity == null ? null : core.identity.identity(),
                 core.identity == null ? RoleRecord.NONE : core.identity.role());
-    }
-
-    /// {@return what may be shown of `next` before it is on disk, or null} If this node only loses slots, its clients are redirected at
-    /// once: they have waited long enough in a failover. The epochs stay as they were, because a crash could take new ones back.
-    static @Nullable ClusterView beforeSaving(ClusterView shown, ClusterView next) {
-        SlotSet before = shown.me().slots();
-        NodeView me = next.me();
-        if (before.equals(me.slots())
-                || !before.containsAll(me.slots())
-                || shown.inSync().serial() != next.inSync().serial()) {
-            return null;
-        }
-        var nodes = new TreeMap<>(next.nodes());
-        nodes.put(me.id(), me.withConfigEpoch(shown.me().configEpoch()));
-        return new ClusterView(
-                next.asOfMs(),
-                next.myself(),
-                Collections.unmodifiableSortedMap(nodes),
-                next.owners(),
-                next.migrating(),
-                next.importing(),
-                next.health(),
-                shown.currentEpoch(),
-                next.lease(),
-                next.writesPausedUntilMs(),
-                next.messages(),
-                next.inSync(),
-                shown.identity(),
-                shown.role());
     }
 
     /// {@return whether `views` has the same nodes as the table, so that all views could be replaced}

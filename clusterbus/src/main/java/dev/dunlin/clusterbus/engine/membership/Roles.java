@@ -82,6 +82,7 @@ public final class Roles {
     /// @param fullSync whether our data is useless to a replica of `primary`
     public void replicate(Node primary, boolean fullSync) {
         Node myself = core.myself();
+        boolean sameShard = ClusterTable.sameShard(myself, primary);
         if (fullSync) {
             core.table.migrating.clear();
             core.table.importing.clear();
@@ -95,8 +96,13 @@ public final class Roles {
         myself.shardId(primary.shardId());
         endManualFailover.run();
         core.outbox.host(follow(primary, fullSync));
-        // A replica shows the epoch of its primary, which must not go back after a power cut.
-        core.outbox.saveAndSync();
+        if (fullSync || !sameShard) {
+            core.outbox.saveAndSync();
+        } else {
+            // If a power cut undoes this, we restart in the same shard and hear of its primary
+            // again.
+            core.outbox.saves.sync();
+        }
         core.topologyChanged();
         heartbeats.announceToAll();
         core.info("replicating primary=" + primary.id() + " fullSync=" + fullSync);

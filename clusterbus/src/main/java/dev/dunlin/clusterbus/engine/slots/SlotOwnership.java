@@ -127,7 +127,7 @@ public final class SlotOwnership {
             // A new epoch is synced where it is learned. Slots that migrate one by one under the
             // same epoch are saved as by SETSLOT, which does not wait for the device.
             if (wasReplica) {
-                core.outbox.saveAndSync();
+                core.outbox.syncEpochOf(claimant);
             } else {
                 core.outbox.save();
             }
@@ -313,7 +313,7 @@ public final class SlotOwnership {
         }
         node.configEpoch = epoch;
         node.touch();
-        core.outbox.saveAndSync();
+        core.outbox.syncEpochOf(node);
         claimed(node, epoch, slots, wasReplica);
     }
 }

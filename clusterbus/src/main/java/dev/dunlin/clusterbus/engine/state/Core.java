@@ -50,6 +50,9 @@ public final class Core {
     /// Whether it has found a replica with newer data, and has declared itself failed.
     public boolean steppingDown;
 
+    /// Whether this node's disk hangs or refuses writes; see `DiskReports`.
+    public boolean diskIsStuck;
+
     /// Whether the host was told to delete all keys. It is promoted first, so it may still report them once.
     public boolean keysAreBeingDeleted;
 

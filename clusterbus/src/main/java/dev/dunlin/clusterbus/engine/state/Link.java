@@ -39,6 +39,9 @@ public final class Link {
     /// no longer counts.
     public final ArrayDeque<Long> pingsInFlight = new ArrayDeque<>();
 
+    /// The number of the save for which answers on this link wait; see [HeldMessages].
+    long answersAfterSave;
+
     /// The answers that are still to come confirm nothing: their pings were sent too early.
     public void voidPings() {
         int unanswered = pingsInFlight.size();

@@ -296,7 +296,8 @@ public final class Node implements Comparable<Node> {
                             details.size,
                             header.lacksJson,
                             has(NodeFlags.NOADDR) ? lookup.lostAddress : null,
-                            restart.position);
+                            restart.position,
+                            header.offsetIsCommitted);
         }
         return view;
     }

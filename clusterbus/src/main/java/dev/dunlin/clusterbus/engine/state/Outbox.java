@@ -9,25 +9,32 @@ import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.MessageCounts;
 import dev.dunlin.clusterbus.wire.BusMessage;
 import dev.dunlin.clusterbus.wire.MessageType;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Collects the effects of one step and puts them in order; see [Effect].
+/// Collects effects, and hands them out in order when the saves that they need have ended; see [Effect] and [Saves].
 public final class Outbox {
-    private static final long NEVER = Long.MAX_VALUE;
-    private static final long SAVE_SOON_MS = 1000;
+    private record Answer(Effect.Answer effect, long save) {}
+
+    public final Saves saves = new Saves();
+    public final HeldMessages held = new HeldMessages(saves);
 
     private final ArrayList<Effect> host = new ArrayList<>();
     private final ArrayList<Effect> links = new ArrayList<>();
-    private final ArrayList<Effect> answers = new ArrayList<>();
+
+    /// The link of each [Effect.Send] in `links`.
+    private final ArrayDeque<Link> sentOn = new ArrayDeque<>();
+
+    private final ArrayDeque<Answer> answers = new ArrayDeque<>();
+    private final ArrayList<Effect> notices = new ArrayList<>();
+
     private final long[] sent = new long[MessageCounts.TYPES];
     private final long[] received = new long[MessageCounts.TYPES];
-    private boolean save;
-    private boolean sync;
 
-    /// When a change that can wait has to be on disk, [#NEVER] when there is none.
-    private long saveDueMs = NEVER;
+    /// Whether this step has asked for a save.
+    private boolean saving;
 
     private boolean viewStale;
     private boolean timesStale;
@@ -40,7 +47,8 @@ public final class Outbox {
 
     /// The table changed in a way that has to be on disk soon.
     public void save() {
-        save = true;
+        saves.write();
+        saving = true;
         viewStale = true;
     }
 
@@ -48,19 +56,32 @@ public final class Outbox {
     /// save, or after a second. The verdict that a node has failed must not wait for a busy disk:
     /// until it is sent, no replica can replace a dead primary.
     public void saveSoon(long nowMs) {
-        saveDueMs = Math.min(saveDueMs, nowMs + SAVE_SOON_MS);
+        saves.writeSoon(nowMs);
         viewStale = true;
     }
 
-    /// Turns a change that has waited long enough into a save.
-    public void saveWhatIsDue(long nowMs) {
-        save |= nowMs >= saveDueMs;
+    /// The table changed in a way that has to be in the file before anything is sent or shown.
+    public void saveFirst() {
+        save();
+        saves.bind();
     }
 
-    /// The table changed in a way that has to be on disk before anything is sent.
+    /// The same, and the file has to be on disk.
     public void saveAndSync() {
-        save();
-        sync = true;
+        saveFirst();
+        saves.sync();
+    }
+
+    /// We have learned of a new configEpoch of `node`. It has to be on disk before we confirm that node's lease.
+    public void syncEpochOf(Node node) {
+        node.header.epochIsInSave(saves.sync());
+        viewStale = true;
+    }
+
+    /// The running save has ended.
+    public void saved() {
+        viewStale |= saves.awaitsBinding() || saves.awaitsSync();
+        saves.end();
     }
 
     public void changed() {
@@ -70,14 +91,6 @@ public final class Outbox {
     /// The times and offsets in the view are due for a refresh.
     public void refreshTimes() {
         timesStale = true;
-    }
-
-    public boolean wantsSave() {
-        return save;
-    }
-
-    public boolean wantsSync() {
-        return sync;
     }
 
     public boolean wantsView() {
@@ -122,6 +135,7 @@ public final class Outbox {
         }
         count(sent, message);
         links.add(new Effect.Send(link.id, message));
+        sentOn.add(link);
         return true;
     }
 
@@ -134,12 +148,20 @@ public final class Outbox {
         }
     }
 
-    public void answer(Effect effect) {
-        answers.add(effect);
+    /// Answers a command when all changes so far are saved. Nothing that it has changed is sent or shown before.
+    public void answer(Effect.Answer effect) {
+        if (saving) {
+            saves.bind();
+        }
+        answers.add(new Answer(effect, saves.latest()));
+    }
+
+    public void deliver(Effect.Deliver effect) {
+        notices.add(effect);
     }
 
     void note(Severity severity, String text) {
-        answers.add(new Effect.Note(severity, text));
+        notices.add(new Effect.Note(severity, text));
     }
 
     public void countReceived(BusMessage message) {
@@ -158,51 +180,58 @@ public final class Outbox {
         return new MessageCounts(sent, received);
     }
 
-    /// {@return all collected effects, in order; the outbox is empty afterwards}
-    ///
-    /// @param early a view that does not wait for the disk; see `ViewBuilder.beforeSaving`
+    /// {@return the effects that need not wait any longer, in order}
     public List<Effect> take(
-            @Nullable ClusterView early,
-            Effect.@Nullable Persist persist,
-            @Nullable ClusterView view) {
-        var effects = new ArrayList<Effect>(host.size() + links.size() + answers.size() + 2);
-        if (early != null) {
-            effects.add(new Effect.PublishView(early, false));
-        }
-        if (persist != null) {
-            effects.add(persist);
-            saveDueMs = NEVER;
+            @Nullable Effect toDisk, @Nullable ClusterView view, long nowMs) {
+        var effects = new ArrayList<Effect>(host.size() + links.size() + notices.size() + 2);
+        if (toDisk != null) {
+            effects.add(toDisk);
         }
         // The data of a new primary must be ready before its view brings in clients. All else comes
         // after the view: a node that loses slots must turn clients away before it resumes held
         // writes, follows another node or drops keys, or it would acknowledge writes that the new
         // primary never gets.
-        for (Effect effect : host) {
-            if (readiesData(effect)) {
-                effects.add(effect);
-            }
+        boolean free = !saves.awaitsBinding();
+        if (free) {
+            takeReadying(effects);
         }
         if (view != null) {
             effects.add(new Effect.PublishView(view, !viewStale));
         }
-        for (Effect effect : host) {
-            if (!readiesData(effect)) {
+        if (free) {
+            effects.addAll(host);
+            host.clear();
+            held.release(effects);
+        }
+        for (Effect effect : links) {
+            if (!(effect instanceof Effect.Send send && held.holds(send, sentOn.remove(), nowMs))) {
                 effects.add(effect);
             }
         }
-        effects.addAll(links);
-        effects.addAll(answers);
-        host.clear();
+        effects.addAll(notices);
+        while (free
+                && !saves.awaitsOwnRecord()
+                && !answers.isEmpty()
+                && saves.hasEnded(answers.getFirst().save)) {
+            effects.add(answers.removeFirst().effect);
+        }
         links.clear();
-        answers.clear();
-        save = false;
-        sync = false;
+        notices.clear();
+        saving = false;
         viewStale = false;
         timesStale = false;
         return effects;
     }
 
-    private static boolean readiesData(Effect effect) {
-        return effect instanceof Effect.PromoteSelf || effect instanceof Effect.BeginHistory;
+    /// Orders that change the role keep their order.
+    private void takeReadying(List<Effect> effects) {
+        for (int i = 0; i < host.size() && !(host.get(i) instanceof Effect.ReplicateFrom); ) {
+            Effect effect = host.get(i);
+            if (effect instanceof Effect.PromoteSelf || effect instanceof Effect.BeginHistory) {
+                effects.add(host.remove(i));
+            } else {
+                i++;
+            }
+        }
     }
 }

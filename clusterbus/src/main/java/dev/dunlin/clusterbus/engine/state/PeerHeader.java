@@ -23,6 +23,9 @@ public final class PeerHeader {
     private long laterOffset;
     private long laterMs;
 
+    /// Whether `offset` is what it has committed as a lossless primary.
+    boolean offsetIsCommitted;
+
     /// Whether its last heartbeat named any slots, as its own or as those of its primary.
     public boolean claimsSlots;
 
@@ -44,6 +47,15 @@ public final class PeerHeader {
     /// Whether its last message said that it is in the in-sync set of its shard.
     public boolean isInSync;
 
+    /// The number of the save that has its configEpoch. Our answers to it wait for that.
+    long epochSave;
+
+    /// Since when its messages say that its disk is stuck, 0 if they do not.
+    public long diskStuckSinceMs;
+
+    /// When they stopped saying that.
+    public long diskFreedMs;
+
     /// Whether its last message came from a release of Dunlin without JSON. Only Dunlin has the short lease.
     boolean lacksJson;
 
@@ -53,15 +65,28 @@ public final class PeerHeader {
         lacksJson = shortLease && !flags.has(MessageFlags.JSON);
         isKeeperCapable = flags.has(MessageFlags.KEEPER);
         isInSync = flags.has(MessageFlags.IN_SYNC);
+        if (flags.has(MessageFlags.DISK_STUCK) != hasStuckDisk()) {
+            diskFreedMs = hasStuckDisk() ? nowMs : 0;
+            diskStuckSinceMs = hasStuckDisk() ? 0 : nowMs;
+        }
         VoterSet named = flags.has(MessageFlags.ALL_VOTE) ? VoterSet.ALL : VoterSet.PRIMARIES;
         voterSet = header.isPrimary() ? named : null;
         offset = header.offset();
+        offsetIsCommitted = flags.has(MessageFlags.COMMITTED);
         offsetReceivedMs = nowMs;
         if (nowMs - laterMs >= SETTLED_MS) {
             settledOffset = laterOffset;
             laterOffset = offset;
             laterMs = nowMs;
         }
+    }
+
+    void epochIsInSave(long number) {
+        epochSave = number;
+    }
+
+    public boolean hasStuckDisk() {
+        return diskStuckSinceMs != 0;
     }
 
     public void heartbeat(BusHeader header) {

@@ -122,7 +122,7 @@ public final class RecordStore {
         if (term > old.promisedTerm()
                 && put(new KeptRecord(shard, term, old.record(), old.written()))) {
             nonces.put(shard, nonce);
-            core.outbox.saveAndSync();
+            core.outbox.saves.syncPromise();
         }
     }
 
@@ -137,9 +137,10 @@ public final class RecordStore {
             if (promised != old.promisedTerm()) {
                 nonces.remove(record.shard());
             }
-            if (record.hasKeeper(core.myself().id())
-                    || record.shard().equals(core.myself().shardId())) {
-                core.outbox.saveAndSync();
+            if (record.shard().equals(core.myself().shardId())) {
+                core.outbox.saves.syncOwnRecord();
+            } else if (record.hasKeeper(core.myself().id())) {
+                core.outbox.saves.syncPromise();
             } else {
                 core.outbox.saveSoon(core.nowMs);
             }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /// @param expected whether its settings lose such writes at every crash
 /// @param copies the backups and archives that the node knew of at that start
 /// @param keptKeys after a load of the missing keys: how many keys kept their values, which may differ from the copy's; else 0
-/// @param failedOver whether a replica has taken over. Its data was newer than the files, but its time is not known
+
 public record RestartLoss(
         long restartMs,
         SlotSet slots,
@@ -34,7 +34,18 @@ public record RestartLoss(
         boolean expected,
         List<KnownCopy> copies,
         long keptKeys,
-        boolean failedOver) {
+        Kind kind) {
+
+    /// Which node has gone on with older data.
+    public enum Kind {
+        /// The node itself.
+        KEPT_SLOTS,
+        /// A replica has taken over. Its data was newer than the files, but its time is not known.
+        FAILED_OVER,
+        /// Another node of a lossless shard, while this one has the committed writes. `restartMs` is the time of this node's data.
+        OLDER_PRIMARY
+    }
+
     /// INFO has one field for each loss: this text and a number.
     public static final String FIELD_PREFIX = "restart_loss_";
 
@@ -70,12 +81,19 @@ public record RestartLoss(
                                     .flatMap(copy -> KnownCopy.parse(copy).stream())
                                     .toList(),
                             fields.number("kept"),
-                            fields.optional("failed-over")
-                                    .filter(Boolean::parseBoolean)
-                                    .isPresent()));
+                            kindOf(fields)));
         } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
+    }
+
+    private static Kind kindOf(Fields fields) {
+        if (fields.optional("older-primary").isPresent()) {
+            return Kind.OLDER_PRIMARY;
+        }
+        return fields.optional("failed-over").filter(Boolean::parseBoolean).isPresent()
+                ? Kind.FAILED_OVER
+                : Kind.KEPT_SLOTS;
     }
 
     public String encode() {
@@ -88,7 +106,8 @@ public record RestartLoss(
                 .add("keys-loaded", keysLoaded)
                 .add("expected", expected)
                 .add("kept", keptKeys)
-                .add("failed-over", failedOver)
+                .add("failed-over", kind == Kind.FAILED_OVER)
+                .addAll("older-primary", kind == Kind.OLDER_PRIMARY ? List.of(true) : List.of())
                 .addAll("copy", copies, copy -> URLEncoder.encode(copy.encode(), UTF_8))
                 .encode();
     }
@@ -98,14 +117,14 @@ public record RestartLoss(
     }
 
     RestartLoss afterFailover() {
-        return with(slots, copies, keptKeys, true);
+        return with(slots, copies, keptKeys, Kind.FAILED_OVER);
     }
 
     private RestartLoss with(SlotSet left, List<KnownCopy> sources, long kept) {
-        return with(left, sources, kept, failedOver);
+        return with(left, sources, kept, kind);
     }
 
-    private RestartLoss with(SlotSet left, List<KnownCopy> sources, long kept, boolean replaced) {
+    private RestartLoss with(SlotSet left, List<KnownCopy> sources, long kept, Kind how) {
         return new RestartLoss(
                 restartMs,
                 left,
@@ -116,7 +135,7 @@ public record RestartLoss(
                 expected,
                 sources,
                 kept,
-                replaced);
+                how);
     }
 
     /// {@return what is left after a load of these slots} It has no slots if nothing is left.
@@ -163,6 +182,14 @@ public record RestartLoss(
 
     /// {@return what has happened, as a sentence without its subject}
     public String text() {
+        if (kind == Kind.OLDER_PRIMARY) {
+            return "had committed writes of the slots "
+                    + slots
+                    + " that their primary lacks, as after a start from an old copy of a directory. It had "
+                    + keys(keysBefore)
+                    + " at "
+                    + time(countedMs);
+        }
         return "restarted at "
                 + time(restartMs)
                 + (filesMs == 0
@@ -172,7 +199,7 @@ public record RestartLoss(
                                 + " ("
                                 + keys(keysLoaded)
                                 + ")")
-                + (failedOver
+                + (kind == Kind.FAILED_OVER
                         ? ", and a replica that also lacked its last writes took over the slots "
                         : ", and kept the slots ")
                 + slots

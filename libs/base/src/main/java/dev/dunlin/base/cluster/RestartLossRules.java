@@ -198,7 +198,7 @@ public final class RestartLossRules {
                 !loaded.appendOnly && (loaded.filesMs > 0 || !loaded.saves),
                 copies,
                 0,
-                false);
+                RestartLoss.Kind.KEPT_SLOTS);
     }
 
     private static boolean hasOffsetsOf(Loaded loaded, Write write) {
@@ -276,7 +276,8 @@ public final class RestartLossRules {
         return successor != null && written != null && written.inShard().isAheadOf(successor);
     }
 
-    private void confirm(RestartLoss loss) {
+    /// Reports `loss` until it is restored or accepted.
+    public void confirm(RestartLoss loss) {
         // The oldest losses have the oldest backups to protect.
         if (losses.size() == LOSSES_MAX) {
             losses.removeLast();

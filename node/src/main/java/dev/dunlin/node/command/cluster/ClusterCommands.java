@@ -92,7 +92,7 @@ public final class ClusterCommands {
         command("cluster|flushslot", -3, ClusterCommands::flushSlot, "keyspace", NO_ASYNC_LOADING, ADMIN, WRITE, FLUSHES)
                 .reaching(Reach.ALL_DATABASES),
         sub("flushslots",             2, ClusterCommands::flushSlots,          NO_ASYNC_LOADING, ADMIN, STALE),
-        sub("forget",                 3, ClusterCommands::forget,              NO_ASYNC_LOADING, ADMIN, STALE),
+        sub("forget",                 3, ForgetCommand::forget,              NO_ASYNC_LOADING, ADMIN, STALE),
         sub("getkeysinslot",          4, ClusterCommands::getKeysInSlot,       STALE),
         sub("getslotmigrations",      2, SlotMigrationCommands::getSlotMigrations,    NO_ASYNC_LOADING, ADMIN, STALE, SKIP_AUDIT),
         sub("help",                   2, ClusterCommands::help,                LOADING, STALE),
@@ -311,10 +311,6 @@ public final class ClusterCommands {
 
     private static void flushSlots(CommandContext ctx, Args args, ReplyWriter reply) {
         execute(ctx, new ClusterCommand.FlushSlots(ctx.keyspace().isEmpty()), reply);
-    }
-
-    private static void forget(CommandContext ctx, Args args, ReplyWriter reply) {
-        execute(ctx, new ClusterCommand.Forget(args.text(2)), reply);
     }
 
     private static void help(CommandContext ctx, Args args, ReplyWriter reply) {

@@ -37,7 +37,10 @@ final class SetSlotCommand {
             return;
         }
         ClusterMember member = ClusterCommands.member(ctx);
-        SlotMigrationCommands.checkThatNoSlotMoves(ctx);
+        boolean isLossless = member.isPrimary() && ctx.services().inSync().isLossless();
+        if (!isLossless) {
+            SlotMigrationCommands.checkThatNoSlotMoves(ctx);
+        }
         CommandException.check(
                 !ctx.keyspace().feed().refusesWrites()
                         || args.is(3, "stable")
@@ -47,8 +50,12 @@ final class SetSlotCommand {
         int end = args.is(3, "stable") ? 4 : 5;
         CommandException.check(args.count() >= end, INVALID);
         long timeoutMs = args.count() == end ? -1 : timeoutMs(args, end);
-        if (member.execute(command(ctx, args, slot))
-                instanceof CommandResult.Refused(String text)) {
+        CommandResult result = member.execute(command(ctx, args, slot));
+        if (result.equals(CommandResult.ONLY_WHOLE_SLOTS) && member.isPrimary()) {
+            LosslessSetSlot.run(ctx, args, slot, reply);
+            return;
+        }
+        if (result instanceof CommandResult.Refused(String text)) {
             reply.error(RespError.of(text));
             return;
         }

@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -228,11 +229,13 @@ public final class AofLog {
                 (files, appender) -> {
                     // The increment says where the base stands in the replication history.
                     appender.sync();
+                    long startNs = System.nanoTime();
                     if (first) {
                         files.installFirst(finished);
                     } else {
                         files.installBase(finished, 1);
                     }
+                    writer.waits.renamed(System.nanoTime() - startNs);
                     appender.trust();
                 },
                 onDone);
@@ -381,6 +384,11 @@ public final class AofLog {
     /// {@return whether the sync that `everysec` makes each second is running}
     public boolean isSyncing() {
         return writer.progress().syncing();
+    }
+
+    /// @param each gets the name of each kind of LATENCY event, and its longest duration in nanoseconds since the last call
+    public void takeLongestWaits(ObjLongConsumer<String> each) {
+        writer.waits.take(each);
     }
 
     /// {@return how often bytes had to wait too long for the disk}

@@ -108,6 +108,7 @@ final class AofWriter implements AutoCloseable {
 
     private long takenBytes;
     private final GroupCommit group = new GroupCommit();
+    final LongestWaits waits = new LongestWaits();
 
     private volatile FsyncPolicy policy;
     private volatile boolean syncHeldOff;
@@ -176,6 +177,7 @@ final class AofWriter implements AutoCloseable {
             schedule.came(startNs);
             write();
             long tookNs = System.nanoTime() - startNs;
+            waits.wrote(tookNs);
             if (tookNs > SLOW_WRITE_NS) {
                 avoidUntilNs = startNs + tookNs + Math.min(AVOID_NS_MAX, AVOID_FACTOR * tookNs);
             }
@@ -394,7 +396,9 @@ final class AofWriter implements AutoCloseable {
         boolean always = isAlways();
         appender.keepUntilSynced(always);
         try {
+            long startNs = System.nanoTime();
             appender.write();
+            waits.wrote(System.nanoTime() - startNs);
             if (always || last || !appender.hasUnsynced()) {
                 syncGroup();
             } else if (isSyncDue()) {
@@ -436,7 +440,9 @@ final class AofWriter implements AutoCloseable {
         long startNs = System.nanoTime();
         appender.sync();
         if (bytes > 0) {
-            group.synced(bytes, handedBytes.get() - takenBytes, System.nanoTime() - startNs);
+            long tookNs = System.nanoTime() - startNs;
+            group.synced(bytes, handedBytes.get() - takenBytes, tookNs);
+            waits.synced(tookNs);
         }
     }
 

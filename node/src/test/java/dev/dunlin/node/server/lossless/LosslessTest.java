@@ -5,8 +5,10 @@ import static dev.dunlin.node.server.LosslessCluster.TAG;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.LosslessCluster;
+import dev.dunlin.node.server.ProcessCluster;
 import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.Opened;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.Repetition;
@@ -17,15 +19,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Lossless mode on real sockets and files. The simulation in `clusterbus` has the overlapping faults.
 @SystemTest
@@ -154,7 +162,138 @@ class LosslessTest {
 
         assertThat(cluster.run(SHARD, "GET", KEY)).isEqualTo("$kept");
         cluster.awaitComplete();
-        assertThat(dir.resolve("node0/appendonlydir/incarnation")).doesNotExist();
+        Path incarnation = dir.resolve("node0/appendonlydir/incarnation");
+        Await.until("it acknowledges from its memory", () -> !Files.exists(incarnation));
+
+        // A node that is left alone syncs before it replies.
+        int primary = cluster.status(0, "primary").equals(cluster.id(0)) ? 0 : 3;
+        assertThat(cluster.ask(primary, "CONFIG", "SET", "appendonly", "no"))
+                .contains("needs its append-only file");
+        cluster.stop(3 - primary);
+        cluster.run(List.of(primary), "SET", KEY, "alone");
+        assertThat(cluster.home(primary).resolve("appendonlydir/incarnation")).exists();
+        cluster.disk(primary).syncMayEnd = new CountDownLatch(1);
+        try (var writer = cluster.connect(primary)) {
+            assertThat(writer.send("SET " + KEY + " synced\r\n").hasReplyWithin(200)).isFalse();
+            cluster.disk(primary).syncMayEnd.countDown();
+            assertThat(writer.reply()).isEqualTo("+OK");
+        }
+        assertThat(cluster.status(primary, "strength")).isEqualTo("memory");
+    }
+
+    @Test
+    void givenAWriter_whenRedisCliRemovesAndAddsANodeAndReshards_thenEveryWriteIsThere()
+            throws Exception {
+        Needs.program("redis-cli");
+        LosslessCluster cluster = start("always");
+        String seed = "127.0.0.1:" + cluster.port(1);
+        List<Integer> all = List.of(0, 5);
+        // The slot of this key is 0, which is the first to move.
+        String key = "{06S}";
+        var written = new AtomicInteger();
+        var stop = new AtomicBoolean();
+        var writer =
+                CompletableFuture.runAsync(
+                        () -> {
+                            while (!stop.get()) {
+                                cluster.run(
+                                        all,
+                                        "SADD",
+                                        key,
+                                        Integer.toString(written.incrementAndGet()));
+                            }
+                        },
+                        Thread.ofVirtual()::start);
+        try {
+            ProcessCluster.redisCli("--cluster", "del-node", seed, cluster.id(5));
+            assertThat(cluster.status(2, "members")).isEqualTo(cluster.id(2));
+            cluster.run(List.of(5), "CLUSTER", "RESET", "HARD");
+            String added = cluster.ask(5, "CLUSTER", "MYID").substring(1);
+            ProcessCluster.redisCli("--cluster", "add-node", "127.0.0.1:" + cluster.port(5), seed);
+            Await.until(
+                    "all nodes know each other",
+                    () ->
+                            IntStream.range(0, 6)
+                                    .mapToObj(node -> cluster.ask(node, "CLUSTER", "NODES"))
+                                    .allMatch(text ->
+                                            text.contains(added)
+                                                    && text.split("connected", -1).length == 7
+                                                    && !text.contains("handshake")));
+
+            ProcessCluster.redisCli(
+                    (Object[])
+                            Words.of(
+                                    "--cluster reshard {} --cluster-from {} --cluster-to {} --cluster-slots 2 --cluster-yes",
+                                    seed,
+                                    cluster.id(0),
+                                    added));
+        } finally {
+            stop.set(true);
+        }
+
+        writer.join();
+        assertThat(cluster.status(5, "mode")).isEqualTo("lossless");
+        assertThat(cluster.run(List.of(5), "SCARD", key)).isEqualTo(":" + written.get());
+    }
+
+    @Test
+    void givenASlowDisk_whenACommitWaitsForIt_thenItIsNamedAfterwards() throws Exception {
+        LosslessCluster cluster = start("always");
+        cluster.keepSlowReplicas();
+        for (int slow : SHARD) {
+            cluster.ask(slow, "CONFIG", "SET", "latency-monitor-threshold", "400");
+            String cause = slow == 0 ? "disk" : cluster.id(slow);
+            cluster.disk(slow).syncMayEnd = new CountDownLatch(1);
+            try (var writer = cluster.connect(0)) {
+                writer.send("INCR " + KEY + "\r\n");
+                cluster.awaitStatus(0, "commit_waits_for", cause);
+                Await.until(
+                        "the wait is long",
+                        () -> Long.parseLong(cluster.status(0, "commit_wait_ms")) > 600);
+                cluster.disk(slow).syncMayEnd.countDown();
+                writer.reply();
+            }
+            Await.until(
+                    "LATENCY has the sync",
+                    () -> cluster.ask(slow, "LATENCY", "LATEST").contains("aof-fsync-always"));
+        }
+
+        Await.until("it is counted", () -> !cluster.status(0, "slow_commits").equals("0"));
+        assertThat(cluster.ask(0, "LATENCY", "LATEST")).contains("commit");
+        assertThat(cluster.status(0, "slow_commits_for")).isIn("disk", cluster.id(3));
+        assertThat(Long.parseLong(cluster.status(0, "commit_p99_microseconds")))
+                .isGreaterThan(500_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3})
+    @Tag(Repetition.TAG)
+    void givenAMemberThatStartsFromAnOldCopy_whenTheIntactOneReturns_thenItSetsItsWritesAside(
+            int old) throws Exception {
+        LosslessCluster cluster = start("always");
+        int intact = 3 - old;
+        cluster.run(SHARD, "SET", KEY, "old");
+        Programs.run("cp", "-a", cluster.home(old), dir.resolve("copy"));
+        Path mark = cluster.home(intact).resolve("nodes.conf.served");
+        cluster.run(SHARD, "SET", TAG + "new", "paid");
+        Await.until(
+                "it knows of the commit",
+                () -> Files.exists(mark) && Files.readString(mark).contains("keys=2"));
+
+        cluster.stop(3);
+        cluster.stop(0);
+        Files.move(cluster.home(old), dir.resolve("lost"));
+        Files.move(dir.resolve("copy"), cluster.home(old));
+        cluster.start(old);
+        assertThat(cluster.run(List.of(old), "EXISTS", TAG + "new")).isEqualTo(":0");
+
+        cluster.start(intact);
+
+        Await.until(
+                "it reports the loss",
+                () -> cluster.ask(intact, "INFO", "everything").contains("older-primary"));
+        assertThat(cluster.home(intact).resolve("set-aside")).isNotEmptyDirectory();
+        cluster.awaitComplete();
     }
 
     @Test
@@ -170,11 +309,10 @@ class LosslessTest {
                     acknowledged.add(member);
                 };
         write.run();
-        assertThat(cluster.ask(0, "CLUSTER", "SETSLOT", "5061", "MIGRATING", cluster.id(1)))
+        assertThat(cluster.ask(0, "CLUSTER", "SETSLOT", "5061", "NODE", cluster.id(1)))
                 .contains("only by CLUSTER MIGRATESLOTS");
-        assertThat(cluster.ask(0, "CLUSTER", "FORGET", cluster.id(3)))
+        assertThat(cluster.ask(1, "CLUSTER", "FORGET", cluster.id(0)))
                 .contains("CLUSTER DURABILITY RELEASE");
-
         String longKey = TAG + "long";
         cluster.run(all, "SETRANGE", longKey, "600000", "x");
 
