@@ -337,6 +337,9 @@ public final class Document {
         if (shard.hasCommitLatencyMicroseconds()) {
             map.put("commitLatencyMicroseconds", shard.getCommitLatencyMicroseconds());
         }
+        if (shard.hasCommitP99Microseconds()) {
+            map.put("commitP99Microseconds", shard.getCommitP99Microseconds());
+        }
         return map;
     }
 

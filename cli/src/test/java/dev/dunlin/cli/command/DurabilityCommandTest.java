@@ -90,7 +90,8 @@ class DurabilityCommandTest {
                         .addMemberIds("a")
                         .addAllKeeperIds(List.of("a", "b"))
                         .setWaitsFor("its keepers")
-                        .setCommitLatencyMicroseconds(1250);
+                        .setCommitLatencyMicroseconds(400)
+                        .setCommitP99Microseconds(1250);
         var status =
                 ClusterStatus.newBuilder()
                         .addNodes(Node.newBuilder().setId("a").setHost("h").setPort(1))

@@ -71,6 +71,9 @@ final class DurabilityMapper {
             message.setCommitLatencyMicroseconds(
                     primary.commitMicroseconds() / primary.commitSamples());
         }
+        if (primary.commitP99Microseconds() > 0) {
+            message.setCommitP99Microseconds(primary.commitP99Microseconds());
+        }
         return message.build();
     }
 }

@@ -84,12 +84,15 @@ final class ClientChecks {
                                 || "err".equals(info.get("aof_last_write_status"))),
                 "writes get MISCONF, because a file cannot be written",
                 Remedy.NONE.noting("free or repair the disk; the node's log names the file"));
+        List<HostPort> waiting =
+                primaries(info ->
+                        Info.number(info, "durability_commit_wait_ms", 0) >= COMMIT_WAIT_MS_MAX);
         add(
                 Check.COMMITS_WAITING,
                 Severity.ERROR,
-                primaries(info ->
-                        Info.number(info, "durability_commit_wait_ms", 0) >= COMMIT_WAIT_MS_MAX),
-                "replies wait, because nothing was committed for more than a second",
+                waiting,
+                "replies wait, because nothing was committed for more than a second"
+                        + CommitChecks.waitsFor(snapshot, waiting),
                 Remedy.clusterctl("durability")
                         .noting("a member of the in-sync set is slow or down"));
         add(

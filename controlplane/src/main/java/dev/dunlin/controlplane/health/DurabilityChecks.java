@@ -24,6 +24,7 @@ final class DurabilityChecks {
                     Check.SHARD_STOPPED,
                     Check.KEEPERS_LOST,
                     Check.COMMITS_WAITING,
+                    Check.COMMITS_SLOW,
                     Check.IN_SYNC_SET_INCOMPLETE,
                     Check.MIXED_DURABILITY,
                     Check.MIXED_STRENGTHS,
@@ -63,6 +64,7 @@ final class DurabilityChecks {
             } else if (!shard.missing().isEmpty()) {
                 findings.add(incomplete(snapshot, shard, remedies));
             }
+            CommitChecks.slow(snapshot, shard.primary()).ifPresent(findings::add);
         }
         Severity severity = changing ? Severity.INFO : Severity.WARN;
         if (modes.size() > 1) {

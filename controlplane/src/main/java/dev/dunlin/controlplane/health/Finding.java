@@ -75,6 +75,7 @@ public record Finding(Check check, Severity severity, String object, Advice seen
         BACKUP_OLD,
         WRITES_REFUSED,
         COMMITS_WAITING,
+        COMMITS_SLOW,
         CONNECTIONS_REFUSED,
         MEMORY_NEAR_LIMIT,
         MAXMEMORY_TOO_HIGH,

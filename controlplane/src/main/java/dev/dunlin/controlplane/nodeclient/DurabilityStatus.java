@@ -16,6 +16,7 @@ import java.util.Objects;
 /// @param keepers the present keepers, and the next ones while they are being changed
 /// @param migrations how many slot migrations of the shard are unfinished
 /// @param commitMicroseconds the sum over `commitSamples`
+/// @param commitP99Microseconds of the last one to two minutes; 0 without a commit
 public record DurabilityStatus(
         Mode mode,
         State state,
@@ -29,7 +30,8 @@ public record DurabilityStatus(
         long migrations,
         long lossesAccepted,
         long commitSamples,
-        long commitMicroseconds) {
+        long commitMicroseconds,
+        long commitP99Microseconds) {
     /// The status of a node that did not answer.
     public static final DurabilityStatus UNKNOWN =
             new DurabilityStatus(
@@ -42,6 +44,7 @@ public record DurabilityStatus(
                     List.of(),
                     List.of(),
                     1,
+                    0,
                     0,
                     0,
                     0,
@@ -103,7 +106,8 @@ public record DurabilityStatus(
                 number(info, "migrations"),
                 number(info, "losses_accepted"),
                 number(info, "commit_samples"),
-                number(info, "commit_microseconds"));
+                number(info, "commit_microseconds"),
+                number(info, "commit_p99_microseconds"));
     }
 
     /// {@return what `node` has reported in `snapshot`}

@@ -330,7 +330,7 @@ class FindingsPageTest {
                     "Clients get `LOADING` in slots that wait for a restore or a recovery.",
                     "[Finish the load, or give it up](../protect/restore.md#what-clients-see-of-a-restore).");
             case DATA_LOST -> row("WARN; INFO if the loss is expected",
-                    "A primary serves without writes that it had before a restart.",
+                    "A primary serves without writes that it had before a restart, or that another node of its lossless shard knows to be committed.",
                     "Restore the missing keys, or run `accept-data-loss NODE`; see [A primary has restarted without its data](../runbooks/node-lost.md#a-primary-has-restarted-without-its-data).");
             case BACKUP_FAILED -> row("WARN",
                     "The last backup has failed.",
@@ -343,7 +343,10 @@ class FindingsPageTest {
                     "For `OOM`, see [Memory is full](../runbooks/memory-full.md), and for `MISCONF`, [A disk is full](../runbooks/disk-full.md). For `NOREPLICAS`, start the replicas.");
             case COMMITS_WAITING -> row("ERROR",
                     "A lossless primary has held back replies for a second or more.",
-                    "Run `durability` to see which in-sync replica is slow or down.");
+                    "Repair the replica or the disk that it names.");
+            case COMMITS_SLOW -> row("WARN from ten on; otherwise INFO",
+                    "Commits of the last minute took half a second or more.",
+                    "Look at the replica or the disk that it names; see [Why a write waited](../applications/lossless.md#why-a-write-waited).");
             case CONNECTIONS_REFUSED -> row("ERROR",
                     "A node has reached `maxclients`.",
                     "Close idle connections, or raise the limit.");

@@ -38,7 +38,16 @@ class RestartLossAdviceTest {
 
     private static RestartLoss loss(boolean expected, KnownCopy... copies) {
         return new RestartLoss(
-                100_000, SlotSet.ALL, 0, 5, 95_000, 0, expected, List.of(copies), 0, false);
+                100_000,
+                SlotSet.ALL,
+                0,
+                5,
+                95_000,
+                0,
+                expected,
+                List.of(copies),
+                0,
+                RestartLoss.Kind.KEPT_SLOTS);
     }
 
     private ClusterSnapshot snapshot(RestartLoss loss) {
@@ -124,7 +133,7 @@ class RestartLossAdviceTest {
                                 true,
                                 List.of(),
                                 0,
-                                false));
+                                RestartLoss.Kind.KEPT_SLOTS));
 
         assertThat(finding.remedy().line().contains("set-aside merge")).isEqualTo(advised);
     }

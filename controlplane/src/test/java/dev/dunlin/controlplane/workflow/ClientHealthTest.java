@@ -62,6 +62,7 @@ class ClientHealthTest {
         "write_refusal=MISCONF, ERROR WRITES_REFUSED, MISCONF",
         "aof_last_write_status=err, ERROR WRITES_REFUSED, MISCONF",
         "durability_commit_wait_ms=1000, ERROR COMMITS_WAITING, replies wait",
+        "durability_commit_wait_ms=1000 durability_commit_waits_for=disk, ERROR COMMITS_WAITING, they wait for the disk of",
         "connected_clients=9 connected_slaves=1 maxclients=10, ERROR CONNECTIONS_REFUSED, maxclients",
         "client_pause_left_ms=600000, WARN WRITES_PAUSED, CLIENT PAUSE",
         "used_memory=950 maxmemory=1000, WARN MEMORY_NEAR_LIMIT, 90%",

@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// The plans and findings of lossless mode, on three shards with a replica each: 7001 to 7003, followed by 7004 to 7006.
@@ -299,6 +300,23 @@ class LosslessWorkflowTest {
                 changes -> changes.failover("127.0.0.1:7004", true), "not in the in-sync set");
         assertRefused(
                 changes -> changes.acceptLoss("127.0.0.1:7004", false), "has a working primary");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9, INFO", "10, WARN"})
+    void givenSlowCommits_whenChecked_thenTheFindingNamesTheReplica(
+            int count, Finding.Severity severity) throws Exception {
+        makeLossless();
+        node(7001).moreInfo.put("durability_slow_commits", Integer.toString(count));
+        node(7001).moreInfo.put("durability_slow_commits_for", node(7004).id.value());
+
+        try (var harness = new Harness(temp, cluster)) {
+            assertThat(HealthChecks.run(harness.changes.snapshot(), false))
+                    .filteredOn(finding -> finding.check() == Finding.Check.COMMITS_SLOW)
+                    .singleElement()
+                    .matches(finding -> finding.severity() == severity)
+                    .matches(finding -> finding.evidence().endsWith("the replica 127.0.0.1:7004"));
+        }
     }
 
     @Test

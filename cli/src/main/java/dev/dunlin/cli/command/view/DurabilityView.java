@@ -35,11 +35,11 @@ public final class DurabilityView {
                     lossless ? shard.getMinCopies() : "-",
                     names(shard.getMemberIdsList(), nodes),
                     names(shard.getKeeperIdsList(), nodes),
-                    shard.hasCommitLatencyMicroseconds()
+                    shard.hasCommitP99Microseconds()
                             ? String.format(
                                     Locale.ROOT,
                                     "%.2f ms",
-                                    shard.getCommitLatencyMicroseconds() / 1000.0)
+                                    shard.getCommitP99Microseconds() / 1000.0)
                             : "-");
             if (!shard.getWaitsFor().isEmpty()) {
                 notes.append(
