@@ -84,6 +84,10 @@ final class UpCommand implements Callable<Integer> {
     private static final int PORT_BASE = 7001;
     private static final long NODE_TIMEOUT_MS = 5_000;
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
+
+    /// For how long a recovery must be advised before the wait ends. Nodes that have just started may not know each other yet.
+    private static final Duration RECOVERY_DELAY = Duration.ofSeconds(15);
+
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long WARM_POLL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -407,6 +411,7 @@ final class UpCommand implements Callable<Integer> {
         long deadlineNs = System.nanoTime() + READY_TIMEOUT.toNanos();
         var waiting = new WaitNotes(session::note);
         String readyBefore = "";
+        long recoveryNs = System.nanoTime() + RECOVERY_DELAY.toNanos();
         while (true) {
             ClusterStatus status =
                     connection.call(
@@ -430,6 +435,15 @@ final class UpCommand implements Callable<Integer> {
                 return status;
             }
             readyBefore = ready ? status.getFingerprint() : "";
+            if (!needsRecovery(status)) {
+                recoveryNs = System.nanoTime() + RECOVERY_DELAY.toNanos();
+            } else if (System.nanoTime() > recoveryNs) {
+                throw new CliException(
+                        ExitCode.FAILED,
+                        "a lossless shard does not start, because its nodes may have lost acknowledged writes in a crash",
+                        "all processes run",
+                        clusterctl("recover"));
+            }
             waiting.still(
                     copying ? "for replicas to get their data" : "for the cluster to be healthy");
             if (late) {
@@ -441,6 +455,13 @@ final class UpCommand implements Callable<Integer> {
             }
             LockSupport.parkNanos(POLL_NS);
         }
+    }
+
+    private static boolean needsRecovery(ClusterStatus status) {
+        return status.getFindingsList().stream()
+                .anyMatch(finding ->
+                        finding.getId().equals("SHARD_STOPPED")
+                                && finding.getRemedy().contains("recover"));
     }
 
     /// The nodes of an existing cluster serve while they warm up. No workflow has waited for them.
