@@ -257,7 +257,9 @@ public final class EngineHarness {
     /// {@return the effects of `event` with a disk that takes no time}
     static List<Effect> stepAndSave(ClusterEngine engine, Event event) {
         var all = new ArrayList<>(engine.step(event));
-        if (all.stream().anyMatch(effect -> effect instanceof Effect.Persist || effect instanceof Effect.TestDisk)) {
+        if (all.stream()
+                .anyMatch(effect ->
+                        effect instanceof Effect.Persist || effect instanceof Effect.TestDisk)) {
             all.addAll(stepAndSave(engine, new Event.Saved(event.nowMs())));
         }
         return all;

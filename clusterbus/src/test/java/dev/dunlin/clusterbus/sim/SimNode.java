@@ -394,8 +394,8 @@ public final class SimNode {
     private void save(Effect.Persist persist) {
         saving = persist;
         if (persist.fsync() && !testsDisk) {
- disk.write(persist.state(), false);
- }
+            disk.write(persist.state(), false);
+        }
         int life = incarnation;
         cluster.clock.after(
                 1 + random.nextLong(persist.fsync() ? FSYNC_MICROS_MAX : WRITE_MICROS_MAX),
@@ -407,9 +407,9 @@ public final class SimNode {
                     if (!saveHangs) {
                         saving = null;
                         if (!testsDisk) {
- disk.write(persist.state(), persist.fsync());
- }
- testsDisk = false;
+                            disk.write(persist.state(), persist.fsync());
+                        }
+                        testsDisk = false;
                         deliver(new Event.Saved(nowMs()));
                     }
                 });
@@ -432,9 +432,9 @@ public final class SimNode {
         switch (effect) {
             case Effect.Persist persist -> save(persist);
             case Effect.TestDisk() -> {
- testsDisk = true;
- save(new Effect.Persist(disk.synced(), true));
- }
+                testsDisk = true;
+                save(new Effect.Persist(disk.synced(), true));
+            }
             case Effect.Connect(LinkId link, NodeId _, String targetIp, int _) ->
                     cluster.connect(this, link, targetIp);
             case Effect.LookUp(NodeId node, String name) -> lookUp(node, name);
@@ -610,8 +610,8 @@ public final class SimNode {
         busy = false;
         saving = null;
         saveHangs = false;
- testsDisk = false;
- composed.clear();
+        testsDisk = false;
+        composed.clear();
         promotedByCommand = false;
         effectsUntilCrash = -1;
         incarnation++;

@@ -20,7 +20,7 @@ final class SlowCommits {
     private record Slow(String cause, long tookMs, long endMs) {}
 
     private final ArrayDeque<Slow> recent = new ArrayDeque<>();
-    
+
     /// A metric needs its series before the first increase.
     private final LinkedHashMap<String, Long> totalsMs = new LinkedHashMap<>(Map.of("disk", 0L));
 

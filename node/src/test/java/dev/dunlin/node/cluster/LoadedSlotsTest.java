@@ -67,7 +67,8 @@ class LoadedSlotsTest {
 
     /// Redis marks such slots as importing, from where `redis-cli --cluster fix` brings deleted keys back.
     @Test
-    void givenKeysOfSlotsThatAnotherOwns_whenStarted_thenTheyAreSetAsideAndDeleted() throws Exception {
+    void givenKeysOfSlotsThatAnotherOwns_whenStarted_thenTheyAreSetAsideAndDeleted()
+            throws Exception {
         try (var server = withData(Kind.DUNLIN);
                 var other = new ServerProcess(Kind.DUNLIN, dir, 15_000).answering()) {
             // Only the answer of a majority shows that the keys are not needed here.
@@ -79,7 +80,12 @@ class LoadedSlotsTest {
                             .replaceAll(" (cluster|checksum) .*", "");
             Files.delete(server.home().resolve("nodes.conf.synced"));
             Files.writeString(
-                    file, other.ask("CLUSTER", "NODES").substring(1).replace("myself,", "").replaceFirst(" \\S*:", " 127.0.0.1:") + mine);
+                    file,
+                    other.ask("CLUSTER", "NODES")
+                                    .substring(1)
+                                    .replace("myself,", "")
+                                    .replaceFirst(" \\S*:", " 127.0.0.1:")
+                            + mine);
             server.start();
             Await.until("it serves", server::answers);
 

@@ -181,8 +181,7 @@ public final class Outbox {
     }
 
     /// {@return the effects that need not wait any longer, in order}
-    public List<Effect> take(
-            @Nullable Effect toDisk, @Nullable ClusterView view, long nowMs) {
+    public List<Effect> take(@Nullable Effect toDisk, @Nullable ClusterView view, long nowMs) {
         var effects = new ArrayList<Effect>(host.size() + links.size() + notices.size() + 2);
         if (toDisk != null) {
             effects.add(toDisk);
