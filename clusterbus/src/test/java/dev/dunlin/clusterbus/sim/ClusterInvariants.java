@@ -30,6 +30,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +72,8 @@ final class ClusterInvariants {
 
     private final SimCluster cluster;
     private final Map<Integer, Epochs> seen = new HashMap<>();
+    private final Map<Integer, NodeId> seenIds = new HashMap<>();
+    private final Set<Integer> beganUnlimited = new HashSet<>();
     private final HashSet<Vote> votes = new HashSet<>();
 
     /// For each configEpoch, which nodes have served which slots under it.
@@ -144,6 +147,13 @@ final class ClusterInvariants {
         leases.remove(node.index);
     }
 
+    /// A promotion waits for its save, so the lease with which it began may never be published.
+    void tookOver(SimNode node, WriteLeaseView lease) {
+        if (lease.equals(WriteLeaseView.UNLIMITED)) {
+            beganUnlimited.add(node.index);
+        }
+    }
+
     void restarted(SimNode node) {
         seen.remove(node.index);
     }
@@ -160,7 +170,11 @@ final class ClusterInvariants {
     private void epochsNeverGoBack(SimNode node) {
         ClusterView view = node.view();
         NodeView me = view.me();
-        Epochs before = seen.get(node.index);
+        // CLUSTER RESET HARD makes a new node.
+        Epochs before =
+                view.myself().equals(seenIds.put(node.index, view.myself()))
+                        ? seen.get(node.index)
+                        : null;
         long config = me.isPrimary() ? me.configEpoch() : before == null ? 0 : before.config;
         if (before != null && before.current == view.currentEpoch() && before.config == config) {
             return;
@@ -184,11 +198,13 @@ final class ClusterInvariants {
         ClusterView view = node.view();
         ClusterView before = leases.put(node.index, view);
         WriteLeaseView lease = view.lease();
+        boolean wasUnlimited = view.isPrimary() && beganUnlimited.remove(node.index);
         if (view == before
                 || !lease.validAt(node.nowMs())
                 || lease.equals(WriteLeaseView.UNLIMITED)
                 // The first other primaries have just got slots, and have not been asked yet.
-                || (before != null && WriteLeaseView.UNLIMITED.equals(before.lease()))) {
+                || (before != null && WriteLeaseView.UNLIMITED.equals(before.lease()))
+                || wasUnlimited) {
             return;
         }
         boolean replaceable = false;

@@ -251,7 +251,6 @@ class DisasterTest {
         assertThat(node.view().health().reason()).isEqualTo(ClusterHealth.Reason.LOST);
         cluster.healAll();
 
-        cluster.invariants.restarted(node);
         assertThat(node.command(new ClusterCommand.Reset(true, false))).isEqualTo(CommandResult.OK);
         node.command(
                 new ClusterCommand.Meet(cluster.node(0).ip, SimCluster.PORT, SimCluster.BUS_PORT));

@@ -313,6 +313,9 @@ public final class SimNode {
                 effects.size());
         if (event instanceof Event.CommandIssued && !me.isPrimary()) {
             promotedByCommand = engine.view().isPrimary();
+            if (promotedByCommand) {
+                cluster.invariants.tookOver(this, engine.view().lease());
+            }
         }
         for (Effect.Send send : engine.heldMessages()) {
             if (composed.add(send)) {
