@@ -258,7 +258,8 @@ final class NodeMetrics {
         page.counter("dunlin_durability_commit_samples_total", facts.commitSamples(), "Commits whose latency was measured.");
         page.counter("dunlin_durability_commit_seconds_total", facts.commitNanoseconds() / 1e9, "Latency of the measured commits.");
         page.gauge("dunlin_durability_commit_p99_seconds", facts.commitP99Microseconds() / 1e6, "The 99th percentile of the commits of the last one to two minutes.");
-        page.counters("dunlin_durability_slow_commit_milliseconds_total", Metrics.by("waited_for", facts.waits().totalsMs()),
+        page.counters("dunlin_durability_slow_commit_seconds_total",
+                Metrics.by("waited_for", facts.waits().totalsMs().entrySet(), Map.Entry::getKey, total -> total.getValue() / 1e3),
                 "Time in commits of half a second or more, by the replica's id, disk or copies.");
         page.counter("dunlin_durability_read_waits_total", facts.readWaits(), "Reads that had to wait for the commit of a write.");
     }

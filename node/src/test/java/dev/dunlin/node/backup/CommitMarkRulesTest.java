@@ -8,6 +8,7 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.KeptRecordText;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +18,8 @@ class CommitMarkRulesTest {
     private static ShardRecord record(int lossesAccepted) {
         String text =
                 "shard=ID promised=1 written=1 term=1 version=1 lossless=1 primary=ID members=ID:1 min-copies=1 keepers=ID next-keepers= slots=0-9 transfers= losses=";
-        return KeptRecordText.parse(text.replace("ID", "a".repeat(40)) + lossesAccepted).record();
+        return Objects.requireNonNull(
+                KeptRecordText.parse(text.replace("ID", "a".repeat(40)) + lossesAccepted).record());
     }
 
     private Optional<RestartLoss> lost() {
