@@ -26,7 +26,7 @@ final class LeftOutFaults {
             return Optional.of("lossless mode does not cover old copies of files");
         }
         if (settings.isOneShard() && type.needsTwoShards()) {
-            return Optional.of("one shard has no other to migrate slots to");
+            return Optional.of("it needs two shards");
         }
         if (!settings.syncsAlways() && CRASH_WHOLE_SHARDS.contains(name)) {
             return Optional.of("a crash of a whole shard needs appendfsync always");

@@ -167,7 +167,7 @@ final class Admin {
                         && durability(peer).hasMember(myself(node).map(NodeLine::id).orElse("")));
     }
 
-    private DurabilityStatus durability(ChaosNode node) {
+    DurabilityStatus durability(ChaosNode node) {
         try (NodeProbe probe = cluster.probe(node)) {
             return probe.durability();
         }

@@ -25,9 +25,10 @@ public record FaultType(
         return !mode.isStrict() || !name.startsWith("restart-old-");
     }
 
-    /// {@return whether it migrates slots between the shards that the cluster was formed with}
+    /// {@return whether it involves two of the shards that the cluster was formed with}
     public boolean needsTwoShards() {
         return Set.of(
+                        "endure-two-nodes",
                         "migrate-slots",
                         "kill-control-plane",
                         "clusterctl-reshard",

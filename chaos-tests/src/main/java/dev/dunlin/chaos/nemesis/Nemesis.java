@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Injects faults and heals them, and puts both into the history.
@@ -20,6 +21,11 @@ import org.jspecify.annotations.Nullable;
 public final class Nemesis {
     private final Recorder recorder;
     private final AtomicInteger count = new AtomicInteger();
+
+    /// How many injections have begun, and how many of these faults are over.
+    private final AtomicInteger begun = new AtomicInteger();
+
+    private final AtomicInteger ended = new AtomicInteger();
     private final Map<Fault, Integer> active = Collections.synchronizedMap(new LinkedHashMap<>());
 
     public Nemesis(Recorder recorder) {
@@ -31,12 +37,14 @@ public final class Nemesis {
 
     /// Injects a fault and returns when it is in place.
     public Completion inject(Fault fault) {
+        begun.incrementAndGet();
         int number = count.incrementAndGet();
         long startNs =
                 record(Event.Kind.INVOKE, fault.name(), fault.subject(), number, fault.detail());
         try {
             fault.inject().run();
         } catch (RuntimeException e) {
+            ended.incrementAndGet();
             record(Event.Kind.FAIL, fault.name(), fault.subject(), number, e.getMessage());
             throw e;
         }
@@ -62,6 +70,7 @@ public final class Nemesis {
             record(Event.Kind.INFO, function, fault.subject(), number, e.getMessage());
             throw e;
         }
+        ended.incrementAndGet();
         Event.Kind kind = effective ? Event.Kind.OK : Event.Kind.FAIL;
         return new Completion(
                 fault,
@@ -93,6 +102,13 @@ public final class Nemesis {
             faults = List.copyOf(active.keySet());
         }
         faults.reversed().forEach(this::heal);
+    }
+
+    /// {@return a test of whether the fault that is being injected has been the only one since this call}
+    BooleanSupplier watchForOthers() {
+        int then = begun.get();
+        boolean only = then - ended.get() == 1;
+        return () -> only && begun.get() == then;
     }
 
     /// Records what a fault has seen of a node.

@@ -79,6 +79,9 @@ final class Trial implements AutoCloseable {
     /// The chart's values below `cluster`, as installed.
     private JsonNode clusterValues = MissingNode.getInstance();
 
+    /// Without a chosen mode, it depends on the chart that has formed the cluster.
+    private boolean foundLossless;
+
     private @Nullable Secrets secrets;
 
     /// Creates the namespace and prepares the clients.
@@ -227,7 +230,8 @@ final class Trial implements AutoCloseable {
     }
 
     boolean isLossless() {
-        return clusterValues.path("durability").asText().equals("lossless");
+        String chosen = clusterValues.path("durability").asText();
+        return chosen.isEmpty() ? foundLossless : chosen.equals("lossless");
     }
 
     /// Writes a line about what happens. It has the time of day, so that it can be compared with the nodes' logs.
@@ -359,6 +363,13 @@ final class Trial implements AutoCloseable {
                 missing.add("no node answers");
             } else {
                 missing.addAll(wish.missing(nodes));
+            }
+            if (missing.isEmpty()) {
+                foundLossless |=
+                        DurabilityStatus.parse(
+                                        view.ask(release, "CLUSTER", "DURABILITY", "STATUS")
+                                                .orElse(""))
+                                .isLossless();
             }
             if (missing.isEmpty() && isLossless()) {
                 missing.addAll(notInSync(release));

@@ -57,6 +57,11 @@ public record DurabilityStatus(Map<String, String> fields) {
         return ids("members").size();
     }
 
+    /// {@return whether the node accepts writes as the only member of its in-sync set}
+    public boolean isAlone() {
+        return memberCount() == 1 && problem(List.of()).isEmpty();
+    }
+
     /// {@return how many bytes of a primary's log wait for their commit}
     public long uncommittedBytes() {
         String bytes = field("uncommitted_bytes");
