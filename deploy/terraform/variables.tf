@@ -75,7 +75,7 @@ variable "replicas" {
 }
 
 variable "durability" {
-  description = "lossless (no failover loses an acknowledged write) or async. Empty leaves the mode as it is, which is async in a new cluster."
+  description = "lossless (no failover loses an acknowledged write) or async. Empty leaves the mode as it is, and a new cluster is then lossless, unless it cannot be or is a cache."
   type        = string
   default     = ""
 
@@ -86,13 +86,13 @@ variable "durability" {
 }
 
 variable "min_copies" {
-  description = "A lossless shard refuses writes while fewer of its nodes are in sync. At most replicas + 1."
+  description = "With durability = \"lossless\", a shard refuses writes while fewer of its nodes are in sync. At most replicas + 1. 0 leaves the number as it is: a new cluster has 2 with two or more replicas, and otherwise 1."
   type        = number
-  default     = 1
+  default     = 0
 
   validation {
-    condition     = var.min_copies >= 1 && var.min_copies <= 6 && floor(var.min_copies) == var.min_copies
-    error_message = "min_copies must be a whole number from 1 to 6."
+    condition     = var.min_copies >= 0 && var.min_copies <= 6 && floor(var.min_copies) == var.min_copies
+    error_message = "min_copies must be a whole number from 0 to 6."
   }
 }
 

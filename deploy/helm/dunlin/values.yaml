@@ -33,11 +33,12 @@ cluster:
   acceptNoFailover: false
   # -- Milliseconds without contact after which a node counts as failing; then failover begins.
   nodeTimeoutMs: 5000
-  # -- lossless (no failover loses an acknowledged write) or async. Empty leaves the mode as it is, which is async in a new cluster.
-  # -- lossless sets `appendfsync always`, unless `config` has another value, and needs `persistence` with `appendonly`.
+  # -- lossless (no failover loses an acknowledged write) or async. Empty leaves the mode as it is, and a new cluster is then lossless,
+  # -- unless it cannot be or is a cache. lossless has `appendfsync always`, unless `config` has another value, and needs `persistence` with `appendonly`.
   durability: ""
   # -- With `durability: lossless`, a shard refuses writes while fewer of its nodes are in sync. At most `replicas` + 1.
-  minCopies: 1
+  # -- 0 leaves the number as it is. A new cluster then has 2 with two or more replicas, and otherwise 1.
+  minCopies: 0
   # -- The DNS domain of Kubernetes, part of every node's name.
   domain: cluster.local
   # -- Keep shards that are no longer in the release, with all objects that they need, so that lowering `shards` never stops a pod

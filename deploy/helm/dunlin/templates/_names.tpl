@@ -197,7 +197,17 @@ but no more than fits, and at least 64 MiB, or a sixteenth of a limit below 1 Gi
 {{- join "," $pods -}}
 {{- end -}}
 
-{{/* Not empty if lossless mode is wanted. */}}
+{{/* Why a new cluster is async although nobody has chosen that. The control plane decides the same from the nodes. */}}
+{{- define "dunlin.whyAsync" -}}
+{{- if not .Values.controlPlane.enabled -}}it has no control plane
+{{- else if eq (int .Values.cluster.replicas) 0 -}}it has no replicas
+{{- else if and (include "dunlin.oneShard" .) (eq (int .Values.cluster.replicas) 1) -}}it has only two nodes
+{{- else if not (and .Values.persistence.enabled .Values.persistence.appendonly) -}}it has no append-only file
+{{- else if hasPrefix "allkeys-" (toString (get (.Values.cluster.config | default dict) "maxmemory-policy")) -}}its maxmemory-policy makes it a cache
+{{- end -}}
+{{- end -}}
+
+{{/* Not empty if lossless mode is chosen. The default is stored when a cluster is formed, so that it changes no existing one. */}}
 {{- define "dunlin.lossless" -}}
 {{- if eq (toString .Values.cluster.durability) "lossless" -}}true{{- end -}}
 {{- end -}}
@@ -229,9 +239,9 @@ but no more than fits, and at least 64 MiB, or a sixteenth of a limit below 1 Gi
 - --ensure-durability
 - {{ . }}
 {{- end }}
-{{- if include "dunlin.lossless" . }}
+{{- if and (include "dunlin.lossless" .) .Values.cluster.minCopies }}
 - --ensure-min-copies
-- {{ .Values.cluster.minCopies | default 1 | quote }}
+- {{ .Values.cluster.minCopies | quote }}
 {{- end }}
 {{- if include "dunlin.controlAccount" . }}
 - --kubernetes

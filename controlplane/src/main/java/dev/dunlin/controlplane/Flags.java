@@ -155,14 +155,14 @@ final class Flags {
             names = "--ensure-durability",
             paramLabel = "MODE",
             description =
-                    "Keep every shard lossless or async, with --ensure-shards. For lossless, the nodes need appendonly yes. Default: leave the mode as it is.")
+                    "Keep every shard lossless or async, with --ensure-shards. For lossless, the nodes need appendonly yes. Default: leave the mode as it is. A new cluster is then lossless, unless it cannot be or is a cache.")
     @Nullable String durability;
 
     @Option(
             names = "--ensure-min-copies",
             paramLabel = "N",
             description =
-                    "A lossless shard refuses writes while fewer nodes are in sync. Default: 1.")
+                    "A lossless shard refuses writes while fewer nodes are in sync. Default: leave the number as it is. A new cluster then has 2 with two or more replicas, and otherwise 1.")
     @Nullable Integer copiesMin;
 
     @Option(

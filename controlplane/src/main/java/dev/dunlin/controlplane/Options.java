@@ -126,7 +126,7 @@ public record Options(
             throw new IllegalArgumentException(
                     "--ensure-min-copies needs --ensure-durability lossless");
         }
-        int copiesMin = flags.copiesMin == null ? 1 : flags.copiesMin;
+        int copiesMin = flags.copiesMin == null ? 0 : flags.copiesMin;
         long most =
                 Math.min(Durability.COPIES_MAX, flags.replicas == null ? 1 : flags.replicas + 1L);
         if (flags.copiesMin != null && (copiesMin < 1 || copiesMin > most)) {

@@ -29,6 +29,11 @@ class ChartDurabilityTest {
     }
 
     @Test
+    void givenLosslessWithoutMinCopies_whenRendered_thenTheClusterKeepsItsNumber() {
+        assertThat(lossless().call()).doesNotContain("--ensure-min-copies");
+    }
+
+    @Test
     void givenValuesThatCannotBeLossless_whenRendered_thenTheValueIsNamed() {
         assertThatThrownBy(lossless().set("cluster.minCopies", "3")::call)
                 .hasMessageContaining("cluster.minCopies is more than");

@@ -31,7 +31,8 @@ import picocli.CommandLine.Parameters;
         name = "create",
         description = {
             "Form a cluster from running, empty nodes.",
-            "Each node needs cluster-enabled yes. The nodes of a shard are put on different machines and zones where possible. No control plane is needed."
+            "Each node needs cluster-enabled yes. The nodes of a shard are put on different machines and zones where possible. No control plane is needed.",
+            "A lossless cluster gets appendonly yes and appendfsync always, whatever the nodes' files say."
         },
         footer = {
             "",
@@ -63,6 +64,7 @@ final class CreateCommand implements Callable<Integer> {
             description = "Allow one shard with two nodes, which cannot fail over by itself.")
     boolean acceptNoFailover;
 
+    @Mixin NewDurability durability = new NewDurability();
     @Mixin NameOptions naming = new NameOptions();
     @Mixin ChangeOptions change = new ChangeOptions();
     @Mixin WarmUpOptions warmUp = new WarmUpOptions();
@@ -83,6 +85,7 @@ final class CreateCommand implements Callable<Integer> {
                         .addAllAddresses(addresses)
                         .setReplicasPerShard(replicas)
                         .setAcceptNoFailover(acceptNoFailover)
+                        .setDurability(durability.requested())
                         .setOptions(ChangeOptions.planOnly())
                         .build();
         NodeLogin login = session.login(password, nodeTls);

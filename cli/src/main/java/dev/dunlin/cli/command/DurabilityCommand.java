@@ -74,7 +74,7 @@ final class DurabilityCommand implements Callable<Integer> {
             names = "--min-copies",
             paramLabel = "N",
             description =
-                    "Refuse writes while fewer nodes of a shard are in sync. Default: unchanged, at first 1.")
+                    "Refuse writes while fewer nodes of a shard are in sync. Default: unchanged, or 1 in an async cluster.")
     @Nullable Integer copiesMin;
 
     @Option(

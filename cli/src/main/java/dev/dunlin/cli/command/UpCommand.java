@@ -36,9 +36,9 @@ import dev.dunlin.controlplane.v1.GetStatusRequest;
 import dev.dunlin.controlplane.v1.ListWorkflowsRequest;
 import dev.dunlin.controlplane.v1.Node;
 import dev.dunlin.controlplane.v1.RetryWorkflowRequest;
-import dev.dunlin.controlplane.v1.SetDurabilityRequest;
 import dev.dunlin.controlplane.v1.Workflow;
 import dev.dunlin.controlplane.v1.WorkflowState;
+import dev.dunlin.controlplane.workflow.plan.DurabilityChoice;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -57,7 +57,7 @@ import picocli.CommandLine.Option;
         name = "up",
         description = {
             "Start a cluster on this machine and wait until it serves.",
-            "The nodes of a new cluster keep an append-only file, unless you pass --set appendonly=no.",
+            "A new cluster is lossless, and its nodes keep an append-only file.",
             "An existing cluster keeps its nodes and slots: only stopped processes are started."
         },
         footer = {
@@ -67,8 +67,8 @@ import picocli.CommandLine.Option;
             "                                       7001-7006, the control plane on 7000",
             "  clusterctl up --shards 4 --replicas 2 --port-base 7101",
             "  clusterctl up --shards 1             failover without a cluster client",
-            "  clusterctl up --durability lossless  no failover loses an acknowledged write",
-            "  clusterctl up --set maxmemory=1gb --set appendfsync=always",
+            "  clusterctl up --durability async     faster writes, which a failover can lose",
+            "  clusterctl up --set maxmemory=1gb --set maxmemory-policy=allkeys-lru",
             "  clusterctl up --in-process           all nodes in one process",
             "  clusterctl up --ask-password         a new cluster that requires a password",
             "",
@@ -138,13 +138,7 @@ final class UpCommand implements Callable<Integer> {
     @Option(names = "--in-process", description = "Run all nodes in one process.")
     @Nullable Boolean inProcess;
 
-    @Option(
-            names = "--durability",
-            paramLabel = "MODE",
-            description =
-                    "async, or lossless: no acknowledged write is lost, and the nodes have appendfsync always. Default: async.")
-    DurabilityCommand.@Nullable Mode durability;
-
+    @Mixin NewDurability durability = new NewDurability();
     @Mixin WarmUpOptions warmUp = new WarmUpOptions();
     @Mixin NameOptions naming = new NameOptions();
     @Mixin DirectiveOptions directives = new DirectiveOptions();
@@ -194,9 +188,7 @@ final class UpCommand implements Callable<Integer> {
                             .advising(session.terminal().remedies())) {
                 if (!state.created()) {
                     create(connection, state);
-                    if (state.appendfsync() != null) {
-                        makeLossless(connection);
-                    }
+
                     state = cluster.created(state);
                 }
                 ClusterStatus ready = awaitWarm(connection, awaitReady(connection));
@@ -265,14 +257,15 @@ final class UpCommand implements Callable<Integer> {
                                 nodeTimeoutMs == null ? NODE_TIMEOUT_MS : nodeTimeoutMs,
                                 Boolean.TRUE.equals(inProcess))
                         .madeBy(session.environment().home());
-        return durability == DurabilityCommand.Mode.lossless
+        return durability.mode == DurabilityCommand.Mode.lossless
                 ? state.withAppendfsync("always")
                 : state;
     }
 
     private void requireEnoughNodes(int replicaCount) {
         AdvisedCommand three = clusterctl("up --shards 1 --replicas 2").asTyped();
-        if (replicaCount < REPLICAS_OF_ONE_SHARD && durability == DurabilityCommand.Mode.lossless) {
+        if (replicaCount < REPLICAS_OF_ONE_SHARD
+                && durability.mode == DurabilityCommand.Mode.lossless) {
             throw CliException.usage(
                     "lossless mode needs 3 nodes as keepers",
                     three.with("--durability", "lossless"));
@@ -348,35 +341,22 @@ final class UpCommand implements Callable<Integer> {
                 CreateClusterRequest.newBuilder()
                         .addAllAddresses(addresses)
                         .setReplicasPerShard(state.replicas())
-                        .setLossless(state.appendfsync() != null)
+                        .setDurability(
+                                state.appendfsync() == null
+                                        ? durability.requested()
+                                        : DurabilityMode.DURABILITY_MODE_LOSSLESS)
+                        .setKeepDirectives(true)
                         // A new cluster with two nodes gets here only with that option.
                         .setAcceptNoFailover(true)
                         .setOptions(
                                 dev.dunlin.controlplane.v1.ChangeOptions.newBuilder()
                                         .setNoWaitWarmUp(warmUp.skip))
                         .build();
-        return connection.call(c -> c.cluster().create(request)).getWorkflow();
-    }
-
-    /// Stores the directives of a new lossless cluster. Nodes of an earlier release are switched only now.
-    /// If an earlier run was interrupted while doing so, waits for its workflow.
-    private void makeLossless(Connection connection) {
-        var watcher = new WorkflowWatcher(session.terminal(), connection);
-        for (Workflow running :
-                connection
-                        .call(c -> c.cluster().getStatus(GetStatusRequest.getDefaultInstance()))
-                        .getRunningList()) {
-            var _ = watcher.watch(running, 0);
-        }
-        var request =
-                SetDurabilityRequest.newBuilder()
-                        .setMode(DurabilityMode.DURABILITY_MODE_LOSSLESS)
-                        .build();
         var dryRun = request.toBuilder().setOptions(ChangeOptions.planOnly()).build();
-        if (connection.call(c -> c.durability().set(dryRun)).getPlan().getStepsCount() > 0) {
-            Workflow workflow = connection.call(c -> c.durability().set(request)).getWorkflow();
-            WorkflowWatcher.requireSuccess(watcher.watch(workflow, 0));
-        }
+        connection.call(c -> c.cluster().create(dryRun)).getPlan().getWarningsList().stream()
+                .filter(warning -> warning.startsWith(DurabilityChoice.IS_ASYNC))
+                .forEach(session::note);
+        return connection.call(c -> c.cluster().create(request)).getWorkflow();
     }
 
     /// A cluster without a name gets one, because an earlier run may have been interrupted just before that.
@@ -398,12 +378,13 @@ final class UpCommand implements Callable<Integer> {
     /// The mode is stored in the nodes, so it is known only once they run.
     private void requireDurability(ClusterStatus status) {
         String mode = status.hasDurability() ? status.getDurability().getMode() : "async";
-        if (durability != null && !durability.name().equals(mode)) {
+        DurabilityCommand.Mode wanted = durability.mode;
+        if (wanted != null && !wanted.name().equals(mode)) {
             throw new CliException(
                     ExitCode.PRECONDITION,
                     "the durability of this cluster is " + mode,
                     "all processes run",
-                    clusterctl("durability", durability));
+                    clusterctl("durability", wanted));
         }
     }
 

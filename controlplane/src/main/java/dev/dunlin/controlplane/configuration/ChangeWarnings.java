@@ -6,7 +6,7 @@ import static dev.dunlin.base.advice.Advice.clusterctl;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.config.ConfigItem;
-import dev.dunlin.base.config.StoredConfiguration;
+import dev.dunlin.base.config.Declaration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -66,7 +66,7 @@ public record ChangeWarnings(
     private List<String> ofCluster(ConfigItem item) {
         var effects = new ArrayList<String>();
         Optional<String> stored = after.stored().value(item);
-        if (!item.equals(StoredConfiguration.NO_REPLICAS)
+        if (Declaration.of(item).isEmpty()
                 && now.stored().isDeleted(item)
                 && !after.stored().isDeleted(item)) {
             effects.add("was deleted, and this change brings it back");

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.base.Digests;
 import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.config.Declaration;
 import dev.dunlin.base.config.StoredConfiguration;
 import java.util.List;
 import java.util.Optional;
@@ -49,14 +50,12 @@ public final class ItemText {
         var words = new StringJoiner("; ");
         StoredConfiguration next = after.stored();
         for (ConfigItem item : next.changedSince(now.stored())) {
-            if (!item.equals(StoredConfiguration.NO_REPLICAS)) {
+            Declaration declaration = Declaration.of(item).orElse(null);
+            if (declaration == null) {
                 words.add(
                         text(item.toString()) + newValue(item, after) + oldValue(item, now, after));
-            } else if (next.declaresNoReplicas() != now.stored().declaresNoReplicas()) {
-                words.add(
-                        next.declaresNoReplicas()
-                                ? "the cluster has no replicas on purpose"
-                                : "the cluster is meant to have replicas");
+            } else if (next.declares(declaration) != now.stored().declares(declaration)) {
+                words.add(declaration.text(next.declares(declaration)));
             }
         }
         return words.length() == 0 ? "no item changes" : words.toString();

@@ -14,17 +14,21 @@ import dev.dunlin.controlplane.v1.ClusterIdentity;
 import dev.dunlin.controlplane.v1.ClusterServiceGrpc;
 import dev.dunlin.controlplane.v1.ClusterStatus;
 import dev.dunlin.controlplane.v1.CreateClusterRequest;
+import dev.dunlin.controlplane.v1.DurabilityMode;
 import dev.dunlin.controlplane.v1.GetStatusRequest;
 import dev.dunlin.controlplane.v1.SetClusterNameRequest;
 import dev.dunlin.controlplane.v1.WatchStatusRequest;
 import dev.dunlin.controlplane.workflow.Changes;
 import dev.dunlin.controlplane.workflow.ClusterNames;
+import dev.dunlin.controlplane.workflow.Creations;
+import dev.dunlin.controlplane.workflow.plan.DurabilityChoice;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import dev.dunlin.controlplane.workflow.run.WorkflowRunner;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// `ClusterService` of the API.
 public final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplBase {
@@ -57,12 +61,30 @@ public final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplB
                             changes,
                             request.getOptions(),
                             () ->
-                                    changes.createCluster(
-                                            addresses,
-                                            request.getReplicasPerShard(),
-                                            request.getAcceptNoFailover(),
-                                            new Durability(request.getLossless(), 1)));
+                                    new Creations(changes)
+                                            .create(
+                                                    addresses,
+                                                    request.getReplicasPerShard(),
+                                                    request.getAcceptNoFailover(),
+                                                    new DurabilityChoice.Request(
+                                                            durability(request),
+                                                            request.getKeepDirectives())));
                 });
+    }
+
+    private static @Nullable Durability durability(CreateClusterRequest request) throws Refused {
+        return switch (request.getLossless()
+                ? DurabilityMode.DURABILITY_MODE_LOSSLESS
+                : request.getDurability()) {
+            case DURABILITY_MODE_UNSPECIFIED -> null;
+            case DURABILITY_MODE_ASYNC -> Durability.ASYNC;
+            case DURABILITY_MODE_LOSSLESS -> Durability.LOSSLESS;
+            case UNRECOGNIZED ->
+                    throw new Refused(
+                            Refused.Code.INVALID,
+                            "the mode must be lossless or async",
+                            clusterctl("create --help"));
+        };
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.dunlin.base.cluster.OpenSlot;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
+import dev.dunlin.base.config.Declaration;
 import dev.dunlin.controlplane.health.Finding.Check;
 import dev.dunlin.controlplane.health.Finding.Severity;
 import dev.dunlin.controlplane.inventory.Inventory;
@@ -365,7 +366,8 @@ public final class HealthChecks {
     /// Some clusters have no replicas at all, on purpose. Others have lost them, which a recovery suggests, unless the operator
     /// has said otherwise. That declaration also holds while only some shards have a replica.
     private boolean wantsNoReplicas() {
-        return down().isEmpty() && (snapshot.declaresNoReplicas() || seemsBuiltWithoutReplicas());
+        return down().isEmpty()
+                && (snapshot.declares(Declaration.NO_REPLICAS) || seemsBuiltWithoutReplicas());
     }
 
     private boolean seemsBuiltWithoutReplicas() {

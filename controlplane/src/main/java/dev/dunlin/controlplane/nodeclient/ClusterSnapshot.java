@@ -9,7 +9,7 @@ import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.OpenSlot;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
-import dev.dunlin.base.config.StoredConfiguration;
+import dev.dunlin.base.config.Declaration;
 import dev.dunlin.controlplane.topology.LastPlace;
 import dev.dunlin.controlplane.topology.Place;
 import java.util.Comparator;
@@ -152,14 +152,24 @@ public record ClusterSnapshot(
                         .isPresent();
     }
 
-    /// {@return whether the newest stored configuration says that the cluster has no replicas on purpose} Earlier releases do not show it.
-    public boolean declaresNoReplicas() {
+    /// {@return whether the newest stored configuration has the declaration} Earlier releases do not show it.
+    public boolean declares(Declaration declaration) {
         return topology.nodes().stream()
                 .map(this::infoOf)
-                .filter(info -> info.containsKey(StoredConfiguration.NO_REPLICAS_FIELD))
+                .filter(info -> info.containsKey(declaration.field()))
                 .max(Comparator.comparingLong(Info::configurationVersion))
-                .filter(info -> Info.number(info, StoredConfiguration.NO_REPLICAS_FIELD, 0) == 1)
+                .filter(info -> Info.number(info, declaration.field(), 0) == 1)
                 .isPresent();
+    }
+
+    public Set<Declaration> declarations() {
+        return Stream.of(Declaration.values()).filter(this::declares).collect(Collectors.toSet());
+    }
+
+    /// {@return whether every member has answered, and would show the declaration}
+    public boolean allShow(Declaration declaration) {
+        return topology.nodes().stream()
+                .allMatch(node -> infoOf(node).containsKey(declaration.field()));
     }
 
     /// {@return a member's `INFO`; empty if it did not answer}

@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// @param own the value that the node was started with; empty if nobody has chosen its `cluster-voters`
 /// @param stored the value in the stored configuration, or null
 /// @param version the version of the stored configuration that has set it; 0 if it is not stored
-public record DirectiveSource(String now, String own, @Nullable String stored, long version) {
+/// @param given whether `own` is an `appendfsync` from the node's files or command line, and not the default
+public record DirectiveSource(
+        String now, String own, @Nullable String stored, long version, boolean given) {
     public static final String APPEND_ONLY = "appendonly";
     public static final String APPEND_FSYNC = "appendfsync";
 
@@ -35,7 +37,11 @@ public record DirectiveSource(String now, String own, @Nullable String stored, l
                 ? Optional.empty()
                 : Optional.of(
                         new DirectiveSource(
-                                now, own, parts.get("stored"), Info.number(parts, "version", 0)));
+                                now,
+                                own,
+                                parts.get("stored"),
+                                Info.number(parts, "version", 0),
+                                parts.containsKey("given")));
     }
 
     /// {@return the value after a restart with the same files and command line}

@@ -94,7 +94,8 @@ public record ShardDurability(
     /// {@return whether it has this durability already}
     public boolean has(Durability wanted) {
         return wanted.lossless()
-                ? isLossless() && newest.copiesMin() == wanted.copiesMin()
+                ? isLossless()
+                        && (!wanted.hasChosenCopies() || newest.copiesMin() == wanted.copiesMin())
                 : !newest.hasRecord();
     }
 

@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.production;
 
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.NodeFlags;
+import dev.dunlin.base.config.Declaration;
 import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.health.PlaceChecks;
 import dev.dunlin.controlplane.health.PlaceChecks.Loss;
@@ -64,16 +65,34 @@ final class RedundancyItems {
         shards.forEach(shard -> copies(check, shard));
         shards.forEach(shard -> settings(check, shard, members));
         if (!shards.stream().allMatch(ShardDurability::isLossless)) {
+            async(check);
+        }
+    }
+
+    /// A cluster with a node that cannot show the choice, such as a Redis, is given the benefit of the doubt.
+    private static void async(Inspection check) {
+        String evidence = "a failover can lose the last acknowledged writes";
+        Remedy lossless =
+                check.orInChart(
+                        Remedy.clusterctl("durability lossless"),
+                        "cluster.durability=lossless",
+                        "");
+        ClusterSnapshot snapshot = check.snapshot();
+        if (snapshot.declares(Declaration.ASYNC_CHOSEN)
+                || !snapshot.allShow(Declaration.ASYNC_CHOSEN)) {
             check.note(
                     "ASYNC_REPLICATION",
                     "cluster",
-                    "a failover can lose the last acknowledged writes",
-                    check.orInChart(
-                                    Remedy.clusterctl("durability lossless"),
-                                    "cluster.durability=lossless",
-                                    "")
-                            .noting(
-                                    "if no write may be lost; docs/concepts/durability.md compares the modes"));
+                    evidence,
+                    lossless.noting(
+                            "if no write may be lost; docs/concepts/durability.md compares the modes"));
+        } else {
+            check.fail(
+                    "ASYNC_NOT_CHOSEN",
+                    "cluster",
+                    evidence + ", and nobody has chosen async mode",
+                    lossless.noting(
+                            "if your application can lose writes, as a cache can, run the same with async"));
         }
     }
 

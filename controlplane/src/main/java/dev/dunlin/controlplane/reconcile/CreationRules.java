@@ -5,6 +5,7 @@ import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
+import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.planner.PlacementPlanner;
 import dev.dunlin.controlplane.planner.PlacementPlanner.Shard;
 import dev.dunlin.controlplane.reconcile.NodeObservation.Member;
@@ -12,6 +13,7 @@ import dev.dunlin.controlplane.reconcile.NodeObservation.UnknownNode;
 import dev.dunlin.controlplane.topology.Durability;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Forms a cluster out of blank nodes, and finishes the creation of a lossless one that was interrupted (ADR 37).
@@ -52,9 +54,16 @@ final class CreationRules {
     ///
     /// Only the first place of a shard gets them. A node that does not answer may have them in its record already.
     @Nullable Decision finish() {
-        Durability wanted = layout.durability();
+        Durability wanted = Objects.requireNonNullElse(layout.durability(), Durability.LOSSLESS);
         List<Shard> unfinished = unfinished();
-        if (wanted == null || !wanted.lossless() || unfinished.isEmpty()) {
+        // An async cluster has all its slots before it has members.
+        boolean isLossless =
+                layout.durability() != null
+                        ? wanted.lossless()
+                        : observation.members().assigned().isEmpty()
+                                || observation.durability().stream()
+                                        .anyMatch(ShardDurability::isLossless);
+        if (!isLossless || unfinished.isEmpty()) {
             return null;
         }
         var ready = new ArrayList<Shard>();

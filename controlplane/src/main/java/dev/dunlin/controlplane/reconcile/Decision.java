@@ -4,12 +4,14 @@ package dev.dunlin.controlplane.reconcile;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.config.Declaration;
 import dev.dunlin.controlplane.planner.PlacementPlanner;
 import dev.dunlin.controlplane.topology.Durability;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// What to do next: nothing, wait, or one change. A change may be interrupted at any point; the
 /// next observation of the cluster then leads to a new decision.
@@ -182,6 +184,17 @@ public sealed interface Decision {
         @Override
         public String text() {
             return "store directives: " + new TreeMap<>(values);
+        }
+    }
+
+    /// Makes (true) or withdraws (false) declarations in the stored configuration.
+    record Declare(Map<Declaration, Boolean> declarations) implements Decision {
+        @Override
+        public String text() {
+            return "store that "
+                    + declarations.entrySet().stream()
+                            .map(each -> each.getKey().text(each.getValue()))
+                            .collect(Collectors.joining(", and "));
         }
     }
 

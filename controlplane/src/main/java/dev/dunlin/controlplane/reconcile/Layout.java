@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// instance after its volume was lost; the place stays.
 ///
 /// @param shards the places of each shard; the first one is the primary when the cluster is formed
-/// @param durability the wanted one, null to leave it as it is
+/// @param durability the wanted one, null to leave it as it is, and for the default in a new cluster
 public record Layout(List<List<HostPort>> shards, @Nullable Durability durability) {
     /// Copies the lists.
     public Layout {
@@ -58,6 +58,12 @@ public record Layout(List<List<HostPort>> shards, @Nullable Durability durabilit
     /// {@return the same places with this durability}
     public Layout with(@Nullable Durability wanted) {
         return new Layout(shards, wanted);
+    }
+
+    /// {@return whether a `min-copies` that nobody has chosen is too high for these shards}
+    boolean lowersDefaultCopies() {
+        return Durability.defaultCopies(shards.getFirst().size()) == 1
+                && (durability == null || !durability.hasChosenCopies());
     }
 
     /// {@return every place, shard by shard}

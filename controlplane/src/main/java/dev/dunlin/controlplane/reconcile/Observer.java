@@ -7,6 +7,7 @@ import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
+import dev.dunlin.base.config.Declaration;
 import dev.dunlin.base.discovery.ServerView;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot.Report;
@@ -65,7 +66,10 @@ final class Observer {
                             members.nodes().stream()
                                     .map(node -> snapshot.placeOf(node).host())
                                     .distinct()
-                                    .count());
+                                    .count(),
+                            snapshot.allShow(Declaration.ASYNC_CHOSEN)
+                                    ? snapshot.declarations()
+                                    : null);
             answering = answering(snapshot);
             outage = RecoveryRules.Outage.of(new Survivors(snapshot));
         } catch (NodeException _) {

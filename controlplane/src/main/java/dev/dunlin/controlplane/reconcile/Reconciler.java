@@ -10,6 +10,7 @@ import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.workflow.Changes;
 import dev.dunlin.controlplane.workflow.ConfigurationChanges;
+import dev.dunlin.controlplane.workflow.Creations;
 import dev.dunlin.controlplane.workflow.Recoveries;
 import dev.dunlin.controlplane.workflow.context.Pacer;
 import dev.dunlin.controlplane.workflow.journal.Failure;
@@ -25,7 +26,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
@@ -90,7 +90,8 @@ public final class Reconciler implements AutoCloseable {
         this.layout = layout;
         this.client = client;
         this.observer = new Observer(client, known, threads);
-        this.changes = changes;
+        // A shard that is short of replicas only waits for them, unless the layout has fewer.
+        this.changes = layout.lowersDefaultCopies() ? changes : changes.keepingCopies();
         this.runner = runner;
         this.platform = platform;
         this.pacer = pacer;
@@ -204,8 +205,13 @@ public final class Reconciler implements AutoCloseable {
     }
 
     private void start(Plan plan, boolean awaitsWarmUp) throws Refused, IOException {
-        plan.warnings()
-                .forEach(warning -> LOG.warn("reconcile plan={} warning={}", plan.id(), warning));
+        for (Advice warning : plan.typedWarnings()) {
+            if (plan.kind() == Plan.Kind.CREATE_CLUSTER) {
+                report(true, "FormedWithWarning", warning);
+            } else {
+                LOG.warn("reconcile plan={} warning={}", plan.id(), warning.text());
+            }
+        }
         Order order = Order.own("", reason(), 0);
         started =
                 changes.start(plan, awaitsWarmUp ? order : order.withoutWaitForWarmUp())
@@ -376,11 +382,15 @@ public final class Reconciler implements AutoCloseable {
     private Plan plan(Decision decision) throws Refused {
         return switch (decision) {
             case Decision.Form form ->
-                    changes.createShards(
-                            form.shards(),
-                            Objects.requireNonNullElse(layout.durability(), Durability.ASYNC));
+                    new Creations(changes).ofShards(form.shards(), layout.durability());
             case Decision.FinishShards finish ->
-                    changes.finishShards(finish.shards(), finish.wanted());
+                    new Creations(changes)
+                            .finish(
+                                    finish.shards(),
+                                    finish.wanted(),
+                                    layout.shards().getFirst().size());
+            case Decision.Declare declare ->
+                    new ConfigurationChanges(changes).set(Map.of(), declare.declarations());
             case Decision.StoreDirectives store ->
                     new ConfigurationChanges(changes).setSettings(store.values());
             case Decision.RemoveDirectives remove ->

@@ -12,13 +12,12 @@ import dev.dunlin.base.cluster.NodeMemory;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.config.Declaration;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
-import dev.dunlin.controlplane.nodeclient.ConfigurationCommands;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
-import dev.dunlin.controlplane.planner.PlacementPlanner;
 import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.workflow.context.Pacer;
 import dev.dunlin.controlplane.workflow.journal.Order;
@@ -28,7 +27,7 @@ import dev.dunlin.controlplane.workflow.plan.AcceptLoss;
 import dev.dunlin.controlplane.workflow.plan.AddNode;
 import dev.dunlin.controlplane.workflow.plan.BusSecretPlans;
 import dev.dunlin.controlplane.workflow.plan.ConfigurationPlans;
-import dev.dunlin.controlplane.workflow.plan.CreateCluster;
+import dev.dunlin.controlplane.workflow.plan.DefaultCopies;
 import dev.dunlin.controlplane.workflow.plan.Failover;
 import dev.dunlin.controlplane.workflow.plan.FillPlace;
 import dev.dunlin.controlplane.workflow.plan.LosslessPlans;
@@ -80,12 +79,33 @@ public final class Changes {
     private final KnownNodes known;
     private final PlanCache plans;
     private final WorkflowRunner runner;
+    private final boolean lowersCopies;
 
     public Changes(NodeClient client, KnownNodes known, PlanCache plans, WorkflowRunner runner) {
+        this(client, known, plans, runner, true);
+    }
+
+    private Changes(
+            NodeClient client,
+            KnownNodes known,
+            PlanCache plans,
+            WorkflowRunner runner,
+            boolean lowersCopies) {
         this.client = client;
         this.known = known;
         this.plans = plans;
         this.runner = runner;
+        this.lowersCopies = lowersCopies;
+    }
+
+    /// {@return the same for a caller that knows of nodes to come} Its plans never lower `min-copies`.
+    public Changes keepingCopies() {
+        return new Changes(client, known, plans, runner, false);
+    }
+
+    private DefaultCopies defaultCopies(ClusterSnapshot snapshot) {
+        return new DefaultCopies(
+                snapshot, lowersCopies && snapshot.declares(Declaration.DEFAULT_COPIES));
     }
 
     /// {@return the cluster as it is now}
@@ -121,51 +141,6 @@ public final class Changes {
     ClusterSnapshot settled() throws Refused {
         runner.requireIdle();
         return snapshot();
-    }
-
-    public Plan createCluster(List<HostPort> addresses, int replicas) throws Refused {
-        return createCluster(addresses, replicas, false, Durability.ASYNC);
-    }
-
-    /// Same, and `acceptNoFailover` allows one shard with two nodes.
-    public Plan createCluster(
-            List<HostPort> addresses, int replicas, boolean acceptNoFailover, Durability durability)
-            throws Refused {
-        known.expectNewCluster();
-        List<NodeProbe> nodes = probe(addresses);
-        requireNoFailedCreation(nodes);
-        Plan plan =
-                voterSetting().atCreation(CreateCluster.plan(nodes, replicas, durability), nodes);
-        BusSecretPlans.requireRights(new ConfigurationCommands(client), plan);
-        if (plan.shards().size() == 1 && plan.stepsOf(Step.StoreConfiguration.class).isEmpty()) {
-            OneShardPlans.requireVoters(client, nodes, acceptNoFailover);
-        }
-        return keep(replicaDeclaration().atCreation(plan, nodes));
-    }
-
-    /// A creation that has failed leaves nodes that are not empty. It can go on, and needs no reset.
-    private void requireNoFailedCreation(List<NodeProbe> nodes) throws Refused {
-        Set<NodeId> ids = nodes.stream().map(NodeProbe::id).collect(Collectors.toSet());
-        boolean begun = nodes.stream().anyMatch(node -> node.knownNodes() > 1 || node.slots() > 0);
-        for (Workflow.Status last : runner.list(1)) {
-            Set<NodeId> planned =
-                    last.plan().stepsOf(Step.JoinNodes.class).stream()
-                            .flatMap(join ->
-                                    Stream.concat(Stream.of(join.peer()), join.nodes().stream()))
-                            .map(Step.Member::id)
-                            .collect(Collectors.toSet());
-            if (begun
-                    && last.state() == Workflow.State.FAILED
-                    && last.plan().kind() == Plan.Kind.CREATE_CLUSTER
-                    && planned.equals(ids)) {
-                throw new Refused(
-                        Refused.Code.PRECONDITION,
-                        "workflow "
-                                + last.id()
-                                + " has begun to create a cluster of these nodes, and has failed; it can continue",
-                        clusterctl("workflow retry", last.id()));
-            }
-        }
     }
 
     ReplicaDeclaration replicaDeclaration() {
@@ -293,26 +268,6 @@ public final class Changes {
                 joining);
     }
 
-    /// Plans a cluster of blank nodes whose shards are given, the primary of each first.
-    public Plan createShards(List<List<HostPort>> shards, Durability durability) throws Refused {
-        var probes = probe(shards.stream().flatMap(List::stream).toList());
-        Plan plan = CreateCluster.plan(probes, PlacementPlanner.given(shards), durability);
-        return keep(
-                replicaDeclaration().atCreation(voterSetting().atCreation(plan, probes), probes));
-    }
-
-    /// Plans to give these shards their first slots, after the creation of a lossless cluster was interrupted.
-    public Plan finishShards(List<PlacementPlanner.Shard> shards, Durability durability)
-            throws Refused {
-        var snapshot = settled();
-        var places = new ArrayList<HostPort>();
-        for (PlacementPlanner.Shard shard : shards) {
-            places.add(shard.primary());
-            places.addAll(shard.replicas());
-        }
-        return keep(CreateCluster.finish(snapshot, probe(places), shards, durability));
-    }
-
     /// Plans to let a blank node join where `gone` members were, as a replica of `primary` or,
     /// without one, as a primary.
     public Plan fillPlace(HostPort place, Optional<NodeId> primary, List<NodeId> gone)
@@ -371,7 +326,7 @@ public final class Changes {
         var snapshot = settled();
         ClusterNode node = Target.leaving(snapshot, name);
 
-        LosslessPlans.requireDispensable(snapshot, node);
+        LosslessPlans.requireDispensable(snapshot, node, defaultCopies(snapshot));
         return checked(RemoveNode.plan(snapshot, node), snapshot);
     }
 
@@ -458,22 +413,32 @@ public final class Changes {
                     clusterctl("durability --help"));
         }
         var snapshot = settled();
-        return withDirectives(SwitchDurability.toLossless(snapshot, copiesMin, strength), snapshot);
+        return withDirectives(
+                SwitchDurability.toLossless(snapshot, copiesMin, strength), snapshot, copiesMin);
     }
 
     /// Plans to make those shards lossless whose nodes all answer, with the directives that the nodes have.
     public Plan losslessWhereComplete(int copiesMin) throws Refused {
         var snapshot = settled();
-        return withDirectives(SwitchDurability.whereComplete(snapshot, copiesMin), snapshot);
+        return withDirectives(
+                SwitchDurability.whereComplete(snapshot, copiesMin), snapshot, copiesMin);
     }
 
-    private Plan withDirectives(Plan plan, ClusterSnapshot snapshot) throws Refused {
-        return keep(new LosslessDirectives(new ConfigurationChanges(this), snapshot).stored(plan));
+    private Plan withDirectives(Plan plan, ClusterSnapshot snapshot, int copiesMin) throws Refused {
+        var configuration = new ConfigurationChanges(this);
+        return keep(
+                new DurabilityDeclaration(configuration, snapshot)
+                        .after(
+                                new LosslessDirectives(configuration, snapshot).stored(plan),
+                                new Durability(true, copiesMin)));
     }
 
     /// Plans to make every shard async.
     public Plan async() throws Refused {
-        return keep(SwitchDurability.toAsync(settled()));
+        var snapshot = settled();
+        return keep(
+                new DurabilityDeclaration(new ConfigurationChanges(this), snapshot)
+                        .after(SwitchDurability.toAsync(snapshot), Durability.ASYNC));
     }
 
     /// Plans to start a stopped lossless shard from this node of it.
@@ -587,7 +552,8 @@ public final class Changes {
 
     private Plan checked(Plan draft, ClusterSnapshot snapshot, List<NodeProbe> joining)
             throws Refused {
-        Plan plan = LosslessPlans.moving(draft, snapshot);
+        DefaultCopies copies = defaultCopies(snapshot);
+        Plan plan = copies.lowerIn(LosslessPlans.moving(draft, snapshot, copies));
         plan =
                 plan.withWarnings(drainedWarnings(plan, snapshot))
                         .withWarnings(OneShardPlans.warnings(plan, snapshot));

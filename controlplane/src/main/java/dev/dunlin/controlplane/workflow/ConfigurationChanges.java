@@ -9,6 +9,7 @@ import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.NodeMemory;
 import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.config.Declaration;
 import dev.dunlin.base.config.SharedSettings;
 import dev.dunlin.base.config.StoredBusSecret;
 import dev.dunlin.base.config.StoredConfiguration;
@@ -219,11 +220,16 @@ public final class ConfigurationChanges {
         return asPart(setSettings(values));
     }
 
-    /// Same, and the version also says whether the cluster has no replicas on purpose.
-    Plan setAsPart(Map<String, String> values, boolean noReplicas) throws Refused {
+    /// Same, and the version also makes or withdraws these declarations.
+    Plan setAsPart(Map<String, String> values, Map<Declaration, Boolean> declarations)
+            throws Refused {
+        return asPart(set(values, declarations));
+    }
+
+    public Plan set(Map<String, String> values, Map<Declaration, Boolean> declarations)
+            throws Refused {
         Map<ConfigItem, String> items = settings(values);
-        return asPart(
-                plan(now -> now.stored().next(items, List.of()).declaringNoReplicas(noReplicas)));
+        return plan(now -> now.stored().next(items, List.of()).declaring(declarations));
     }
 
     private static Plan asPart(Plan plan) {
@@ -233,32 +239,19 @@ public final class ConfigurationChanges {
                         .toList());
     }
 
-    /// {@return the step that stores a setting once these blank nodes have joined the first of them; empty if that one has it stored}
-    Optional<Step> setAtCreation(List<HostPort> nodes, String name, String value)
+    /// {@return the step that stores all this once these blank nodes have joined the first of them; empty if that one has it stored}
+    Optional<Step> setAtCreation(
+            List<HostPort> nodes,
+            Map<String, String> values,
+            Map<Declaration, Boolean> declarations)
             throws Refused, NodeException {
-        var item = new ConfigItem(ConfigItem.Kind.SETTING, name);
         StoredConfiguration stored = commands.stored(nodes.getFirst());
-        if (stored.value(item).isPresent()) {
+        Map<ConfigItem, String> items = settings(values);
+        items.entrySet().removeAll(stored.values().entrySet());
+        StoredConfiguration next = stored.next(items, List.of()).declaring(declarations);
+        if (next.changedSince(stored).isEmpty()) {
             return Optional.empty();
         }
-        return atCreation(nodes, stored, stored.next(Map.of(item, value), List.of()));
-    }
-
-    /// {@return the same for the declaration that the cluster has no replicas on purpose}
-    Optional<Step> declareAtCreation(List<HostPort> nodes, boolean noReplicas)
-            throws Refused, NodeException {
-        StoredConfiguration stored = commands.stored(nodes.getFirst());
-        return stored.declaresNoReplicas() == noReplicas
-                ? Optional.empty()
-                : atCreation(
-                        nodes,
-                        stored,
-                        stored.next(Map.of(), List.of()).declaringNoReplicas(noReplicas));
-    }
-
-    private Optional<Step> atCreation(
-            List<HostPort> nodes, StoredConfiguration stored, StoredConfiguration next)
-            throws Refused, NodeException {
         var previews = new TreeMap<HostPort, Map<ConfigItem, String>>();
         for (HostPort node : nodes) {
             previews.put(node, commands.check(node, next));
@@ -272,7 +265,7 @@ public final class ConfigurationChanges {
     /// See [UserRules#combine]. A deleted user does not get its passwords back from a node that still has it.
     public Plan setUser(String name, List<String> rules) throws Refused {
         var user = new ConfigItem(ConfigItem.Kind.USER, name);
-        if (user.equals(StoredConfiguration.NO_REPLICAS)) {
+        if (Declaration.of(user).isPresent()) {
             throw new Refused(
                     Refused.Code.INVALID,
                     "the name " + name + " is reserved",
@@ -488,7 +481,7 @@ public final class ConfigurationChanges {
                     files.keep(now.stored()),
                     files.keep(now.unstored(next)),
                     next.changedSince(now.stored()).stream()
-                            .filter(item -> !item.equals(StoredConfiguration.NO_REPLICAS))
+                            .filter(item -> Declaration.of(item).isEmpty())
                             .map(ConfigItem::kind)
                             .distinct()
                             .toList(),

@@ -5,6 +5,7 @@ import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.config.Declaration;
 import dev.dunlin.base.config.StoredBusSecret;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.controlplane.workflow.journal.ConfigurationFiles;
@@ -132,8 +133,7 @@ final class ConfigurationRollback {
         items.addAll(unstored.keySet());
         // No rollback opens the cluster bus as a side effect.
         items.remove(StoredBusSecret.ITEM);
-        items.removeIf(item ->
-                !kinds.contains(item.kind()) || item.equals(StoredConfiguration.NO_REPLICAS));
+        items.removeIf(item -> !kinds.contains(item.kind()) || Declaration.of(item).isPresent());
         for (ConfigItem item : items) {
             Optional<String> value;
             if (earlier.entries().containsKey(item)) {

@@ -4,13 +4,12 @@ package dev.dunlin.controlplane.workflow;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.Topology;
+import dev.dunlin.base.config.Declaration;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
-import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.workflow.plan.NodeProbe;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import dev.dunlin.controlplane.workflow.plan.Step;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,30 +20,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: the caller's; it asks the nodes and blocks.
 record ReplicaDeclaration(ConfigurationChanges configuration) {
-    private static final String NOT_STORED =
-            "the cluster will not remember that it has no replicas on purpose: ";
-
-    /// {@return the plan of a new cluster} Its first node may still have the declaration of a cluster that it has left.
-    Plan atCreation(Plan plan, List<NodeProbe> nodes) {
-        if (!nodes.stream().allMatch(node -> canStore(node.info()))) {
-            return plan;
-        }
-        boolean none = plan.stepsOf(Step.AttachReplica.class).isEmpty();
-        if (!none && Info.configurationVersion(nodes.getFirst().info()) == 0) {
-            return plan;
-        }
-        try {
-            var steps = new ArrayList<>(plan.steps());
-            int afterJoin = steps.indexOf(plan.stepsOf(Step.JoinNodes.class).getFirst()) + 1;
-            configuration
-                    .declareAtCreation(nodes.stream().map(NodeProbe::address).toList(), none)
-                    .ifPresent(step -> steps.add(afterJoin, step));
-            return plan.withSteps(steps);
-        } catch (NodeException | Refused e) {
-            return plan.withWarnings(List.of(NOT_STORED + e.getMessage()));
-        }
-    }
-
     /// {@return the plan of `scale`, which ends with storing these settings and the declaration as one version}
     ///
     /// @param replicas null if the operator has not named their number
@@ -55,13 +30,14 @@ record ReplicaDeclaration(ConfigurationChanges configuration) {
             @Nullable Integer replicas,
             Map<String, String> settings)
             throws Refused {
-        boolean before = configuration.newest(snapshot).declaresNoReplicas();
+        boolean before = configuration.newest(snapshot).declares(Declaration.NO_REPLICAS);
         boolean possible =
                 allCanStore(snapshot) && joining.stream().allMatch(node -> canStore(node.info()));
         boolean after = (replicas != null && possible) ? replicas == 0 : before;
         return before == after && settings.isEmpty()
                 ? plan
-                : followedBy(plan, configuration.setAsPart(settings, after));
+                : plan.followedBy(
+                        configuration.setAsPart(settings, Map.of(Declaration.NO_REPLICAS, after)));
     }
 
     /// {@return the plan, which withdraws the declaration if it gives a replica to the last shard without one}
@@ -78,10 +54,11 @@ record ReplicaDeclaration(ConfigurationChanges configuration) {
                                 followed.contains(primary.id())
                                         || !topology.replicasOf(primary.id()).isEmpty());
         return allHaveReplicas
-                        && snapshot.declaresNoReplicas()
+                        && snapshot.declares(Declaration.NO_REPLICAS)
                         && allCanStore(snapshot)
                         && canStore(joining.info())
-                ? followedBy(plan, configuration.setAsPart(Map.of(), false))
+                ? plan.followedBy(
+                        configuration.setAsPart(Map.of(), Map.of(Declaration.NO_REPLICAS, false)))
                 : plan;
     }
 
@@ -92,11 +69,5 @@ record ReplicaDeclaration(ConfigurationChanges configuration) {
 
     private static boolean canStore(Map<String, String> info) {
         return Info.configurationVersion(info) >= 0;
-    }
-
-    private static Plan followedBy(Plan plan, Plan part) {
-        var steps = new ArrayList<>(plan.steps());
-        steps.addAll(part.steps());
-        return plan.withSteps(steps);
     }
 }

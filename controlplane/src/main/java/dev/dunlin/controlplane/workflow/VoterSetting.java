@@ -3,12 +3,10 @@ package dev.dunlin.controlplane.workflow;
 
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.DirectiveSource;
-import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.Voting;
 import dev.dunlin.controlplane.workflow.plan.NodeProbe;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Refused;
-import dev.dunlin.controlplane.workflow.plan.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,36 +16,15 @@ import java.util.Optional;
 ///
 /// Thread: the caller's; it asks the nodes and blocks.
 record VoterSetting(ConfigurationChanges configuration) {
-    /// {@return the plan of a new cluster, in which all nodes vote unless that does not suit it, somebody has chosen the setting, or a node cannot vote}
-    Plan atCreation(Plan plan, List<NodeProbe> nodes) throws Refused {
+    /// {@return whether all nodes of a new cluster are to vote} They do unless that does not suit it, somebody has chosen the setting, or a node
+    /// cannot vote.
+    static boolean allVoteAtCreation(int shards, List<NodeProbe> nodes) {
         long machines = nodes.stream().map(node -> node.place().host()).distinct().count();
-        if (!Voting.suitsAll(plan.shards().size(), nodes.size(), machines)
-                || !nodes.stream().allMatch(VoterSetting::leavesTheChoice)) {
-            return plan;
-        }
-        try {
-            var steps = new ArrayList<>(plan.steps());
-            // No node is a replica yet, so no election can overlap with the change.
-            int afterJoin = steps.indexOf(plan.stepsOf(Step.JoinNodes.class).getFirst()) + 1;
-            configuration
-                    .setAtCreation(
-                            nodes.stream().map(NodeProbe::address).toList(),
-                            Voting.DIRECTIVE,
-                            Voting.ALL)
-                    .ifPresent(step -> steps.add(afterJoin, step));
-            return plan.withSteps(steps);
-        } catch (NodeException e) {
-            if (e.isTransient()) {
-                throw new Refused(
-                        Refused.Code.UNREACHABLE,
-                        "no answer from " + e.text(),
-                        e.adviceOr("run the command again"));
-            }
-            return plan.withWarnings(
-                    List.of(
-                            "only primaries will vote, because cluster-voters cannot be stored: "
-                                    + e.text()));
-        }
+        return Voting.suitsAll(shards, nodes.size(), machines)
+                && nodes.stream().allMatch(VoterSetting::leavesTheChoice)
+                && DirectiveSource.of(nodes.getFirst().info(), Voting.DIRECTIVE)
+                        .map(DirectiveSource::stored)
+                        .isEmpty();
     }
 
     private static boolean leavesTheChoice(NodeProbe node) {

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A lossless cluster that is kept in its wanted state. The port shows which node it is: 7000 + 10 * shard + pod.
 class LosslessReconcilerTest {
@@ -36,8 +38,8 @@ class LosslessReconcilerTest {
     private FakeCluster cluster = new FakeCluster();
     private int replicas = 1;
 
-    /// The `appendfsync` that nodes are started with.
-    private String appendfsync = "always";
+    /// The `appendfsync` that nodes are given; null for none.
+    private @Nullable String appendfsync = "always";
 
     private int installations;
     private final Set<HostPort> outdated = new TreeSet<>();
@@ -69,24 +71,76 @@ class LosslessReconcilerTest {
         assertLosslessFromTheStart();
     }
 
-    @Test
-    void givenAControlPlaneThatDiesDuringTheCreation_whenStartedAgain_thenNoWriteIsAsync()
-            throws Exception {
-        for (int call = 1; cluster.nodes.isEmpty() || !isStored(); call += Repetition.of(101, 3)) {
-            if (!cluster.nodes.isEmpty()) {
-                // Every other control plane has lost its journal too.
-                installations += call % 2;
-                cluster.spreadStoredConfiguration();
-                assertThat(keep(3, LOSSLESS)).as("call %d", call).isEqualTo(CONVERGED);
-                assertLosslessFromTheStart();
-            }
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void givenAControlPlaneThatDiesDuringTheCreation_whenStartedAgain_thenNoWriteIsAsync(
+            boolean byDefault) throws Exception {
+        Durability wanted = byDefault ? null : LOSSLESS;
+        appendfsync = byDefault ? null : "always";
+        int cut = 0;
+        for (int call = 1; ; call += Repetition.of(61, 3)) {
             install();
             try {
-                keep(3, LOSSLESS, new FakeNodeClient(cluster, 1, Fault.CRASH_AFTER, call));
+                if (keep(3, wanted, new FakeNodeClient(cluster, 1, Fault.CRASH_AFTER, call))
+                        .equals(CONVERGED)) {
+                    break;
+                }
             } catch (FakeNodeClient.Crash _) {
-                // The next round starts it again.
+                // It is started again below.
             }
+            // Every other control plane has lost its journal too.
+            installations += ++cut % 2;
+            cluster.spreadStoredConfiguration();
+            assertThat(keep(3, wanted)).as("call %d", call).isEqualTo(CONVERGED);
+            assertLosslessFromTheStart();
         }
+        assertThat(cut).isGreaterThan(2);
+    }
+
+    @Test
+    void givenNoWantedDurability_whenFormedGrownAndShrunk_thenTheDefaultsAreAppliedOnce()
+            throws Exception {
+        replicas = 2;
+        appendfsync = null;
+        assertThat(keep(3, null)).isEqualTo(CONVERGED);
+        assertThat(keep(4, null)).isEqualTo(CONVERGED);
+        assertLosslessFromTheStart();
+        assertThat(cluster.nodes.values())
+                .allMatch(
+                        node -> node.record().copiesMin == 2 && node.appendfsync.equals("always"));
+
+        replicas = 1;
+        assertThat(keep(4, null)).isEqualTo(CONVERGED);
+        assertThat(List.of(7000, 7010, 7020, 7030))
+                .allMatch(port -> node(port).record().copiesMin == 1);
+
+        replicas = 2;
+        List.of(7002, 7012, 7022, 7032).forEach(port -> cluster.loseVolume(node(port)));
+        assertThat(keep(4, null)).isEqualTo(CONVERGED);
+        assertThat(node(7000).record().copiesMin).isOne();
+    }
+
+    @Test
+    void givenADefaultMinCopies_whenAPodOfANewShardIsLate_thenItIsNotLowered() throws Exception {
+        replicas = 2;
+        keep(3, null);
+        places(4);
+        node(7032).up = false;
+
+        keep(4, null);
+
+        assertThat(List.of(7000, 7010, 7020)).allMatch(port -> node(port).record().copiesMin == 2);
+    }
+
+    @Test
+    void givenAnAsyncCluster_whenNoDurabilityIsWantedAnyMore_thenItStaysAsync() throws Exception {
+        appendfsync = null;
+        keep(3, Durability.ASYNC);
+
+        assertThat(keep(4, null)).isEqualTo(CONVERGED);
+
+        assertThat(cluster.nodes.values())
+                .allMatch(node -> !node.record().lossless && node.appendfsync.equals("everysec"));
     }
 
     @ParameterizedTest
@@ -124,19 +178,18 @@ class LosslessReconcilerTest {
     }
 
     @Test
-    void givenNodesOfAnEarlierRelease_whenKept_thenTheyAreSwitchedAfterTheyHaveFormed()
+    void givenNodesOfAnEarlierRelease_whenLosslessIsWanted_thenNoAsyncClusterIsFormed()
             throws Exception {
         places(3).forEach(place -> cluster.at(place).needsSlotsFirst = true);
 
-        assertThat(keep(3, LOSSLESS)).isEqualTo(CONVERGED);
-
-        assertThat(cluster.nodes.values()).allMatch(node -> node.record().lossless);
+        assertThat(keep(3, LOSSLESS)).contains("an older Dunlin");
+        assertThat(cluster.nodes.values()).allMatch(node -> node.slots.isEmpty());
     }
 
     @Test
     void givenAnAsyncClusterWithoutOnePod_whenLosslessIsWanted_thenOnlyItsShardWaits()
             throws Exception {
-        keep(3, null);
+        keep(3, Durability.ASYNC);
         node(7021).up = false;
 
         assertThat(keep(3, LOSSLESS)).contains("7021 does not answer");
@@ -153,10 +206,10 @@ class LosslessReconcilerTest {
             throws Exception {
         keep(3, LOSSLESS);
 
-        restartWith("everysec", null);
-        assertThat(node(7011).appendfsync).as("no mode is named").isEqualTo("always");
+        restartWith(null, null);
+        assertThat(node(7011).appendfsync).as("nothing is named").isEqualTo("always");
 
-        keep(3, LOSSLESS);
+        restartWith("everysec", null);
         assertThat(node(7011).stored("appendfsync")).contains("everysec");
 
         restartWith("no", Durability.ASYNC);
@@ -222,7 +275,8 @@ class LosslessReconcilerTest {
         return temp.resolve("journal-" + installations);
     }
 
-    private void restartWith(String policy, @Nullable Durability durability) throws Exception {
+    private void restartWith(@Nullable String policy, @Nullable Durability durability)
+            throws Exception {
         appendfsync = policy;
         outdated.addAll(places(3));
         assertThat(keep(3, durability)).isEqualTo(CONVERGED);
@@ -232,7 +286,11 @@ class LosslessReconcilerTest {
         return cluster.nodes.values().stream()
                 .allMatch(node ->
                         node.stored("appendonly").equals(Optional.of("yes"))
-                                && node.stored("appendfsync").equals(Optional.of(appendfsync)));
+                                && node.stored("appendfsync")
+                                        .equals(
+                                                Optional.of(
+                                                        Objects.requireNonNullElse(
+                                                                appendfsync, "always"))));
     }
 
     private void assertLosslessFromTheStart() {
@@ -269,7 +327,8 @@ class LosslessReconcilerTest {
 
     private void start(FakeCluster.Node node) {
         node.ownAppendonly = true;
-        node.ownAppendfsync = appendfsync;
+        node.ownAppendfsync = Objects.requireNonNullElse(appendfsync, "everysec");
+        node.givesAppendfsync = appendfsync != null;
         node.loadAofDirectives();
     }
 

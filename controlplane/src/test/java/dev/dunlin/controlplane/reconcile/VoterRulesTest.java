@@ -28,7 +28,7 @@ class VoterRulesTest {
                                                 new HostPort("b", 7000 + shard)))
                                 .toList(),
                         null);
-        var unchosen = new DirectiveSource(Voting.PRIMARIES, "", null, 0);
+        var unchosen = new DirectiveSource(Voting.PRIMARIES, "", null, 0, false);
         var observation =
                 new ClusterObservation(
                         Topology.EMPTY,
@@ -38,7 +38,10 @@ class VoterRulesTest {
                         Platform.Facts.NONE,
                         List.of(),
                         new DirectiveRules.Facts(
-                                Map.of(Voting.DIRECTIVE, List.of(unchosen)), Set.of(), machines),
+                                Map.of(Voting.DIRECTIVE, List.of(unchosen)),
+                                Set.of(),
+                                machines,
+                                null),
                         RecoveryRules.Outage.NONE);
 
         assertThat(VoterRules.decide(layout, observation) != null).isEqualTo(allVote);

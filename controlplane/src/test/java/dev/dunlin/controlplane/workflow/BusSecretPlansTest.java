@@ -43,7 +43,7 @@ class BusSecretPlansTest {
                             false,
                             i < 3 ? most : last));
         }
-        return CreateCluster.plan(nodes, 0, Durability.ASYNC);
+        return CreateCluster.plan(nodes, CreateCluster.place(nodes, 0), Durability.ASYNC);
     }
 
     private static boolean makesSecret(Plan plan) {

@@ -167,6 +167,9 @@ public final class FakeCluster {
 
         public String ownAppendfsync = "everysec";
 
+        /// Whether `everysec` is in its files, and not just the default.
+        public boolean givesAppendfsync;
+
         /// Whether it is a release that refuses ADDSLOTS in a lossless shard.
         public boolean needsSlotsFirst;
 

@@ -8,7 +8,7 @@ import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.config.ConfigItem;
-import dev.dunlin.base.config.StoredConfiguration;
+import dev.dunlin.base.config.Declaration;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeClient.MigrationStatus;
@@ -211,9 +211,11 @@ public final class FakeNodeClient implements NodeClient {
                         info.put(
                                 "stored_configuration_version",
                                 Long.toString(node.stored.version()));
-                        info.put(
-                                StoredConfiguration.NO_REPLICAS_FIELD,
-                                node.stored.declaresNoReplicas() ? "1" : "0");
+                        for (Declaration declaration : Declaration.values()) {
+                            info.put(
+                                    declaration.field(),
+                                    node.stored.declares(declaration) ? "1" : "0");
+                        }
                         node.reportSetAside(info);
                     }
                     long keys = node.data.bySlot.values().stream().mapToLong(Map::size).sum();

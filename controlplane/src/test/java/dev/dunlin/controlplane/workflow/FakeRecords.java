@@ -116,7 +116,13 @@ public final class FakeRecords {
                 node.entry(name)
                         .map(entry -> ",stored=" + entry.value() + ",version=" + entry.version())
                         .orElse("");
-        info.put("directive_" + name.replace('-', '_'), "now=" + now + ",own=" + own + stored);
+        String given =
+                name.equals("appendfsync") && (node.givesAppendfsync || !own.equals("everysec"))
+                        ? ",given=1"
+                        : "";
+        info.put(
+                "directive_" + name.replace('-', '_'),
+                "now=" + now + ",own=" + own + stored + given);
     }
 
     private static String yesNo(boolean value) {

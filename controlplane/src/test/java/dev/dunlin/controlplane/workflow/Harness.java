@@ -12,6 +12,7 @@ import dev.dunlin.controlplane.workflow.journal.Order;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
 import dev.dunlin.controlplane.workflow.journal.WorkflowStore;
 import dev.dunlin.controlplane.workflow.known.KnownNodes;
+import dev.dunlin.controlplane.workflow.plan.DurabilityChoice;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.PlanCache;
 import dev.dunlin.controlplane.workflow.plan.Refused;
@@ -197,5 +198,11 @@ public final class Harness implements AutoCloseable {
         public boolean awaitTermination(long timeout, TimeUnit unit) {
             return true;
         }
+    }
+
+    /// Plans a cluster as `clusterctl create` does without options.
+    public Plan create(List<HostPort> addresses, int replicas) throws Refused {
+        return new Creations(changes)
+                .create(addresses, replicas, false, new DurabilityChoice.Request(null, false));
     }
 }

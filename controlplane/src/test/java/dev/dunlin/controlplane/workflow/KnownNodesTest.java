@@ -129,7 +129,7 @@ class KnownNodesTest {
             List<HostPort> used = List.copyOf(cluster.nodes.keySet()).subList(0, servers);
             cluster.nodes.values().forEach(node -> node.up = used.contains(node.address));
 
-            harness.complete(harness.changes.createCluster(used, 0));
+            harness.complete(harness.create(used, 0));
 
             assertThat(harness.known.snapshot().reports()).containsOnlyKeys(used);
         }

@@ -123,6 +123,7 @@ class LosslessWorkflowTest {
     @Test
     void givenARedisServer_whenLosslessIsPlanned_thenTheRefusalNamesIt() throws Exception {
         node(7005).knowsLossless = false;
+        node(7005).stored = null;
 
         assertRefused(
                 changes -> changes.lossless(0, Strength.DEFAULT),

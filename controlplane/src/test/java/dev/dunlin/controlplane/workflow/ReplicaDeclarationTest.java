@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.config.Declaration;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.health.HealthChecks;
@@ -29,7 +30,7 @@ class ReplicaDeclarationTest {
     }
 
     private static boolean isDeclared(Harness harness) throws Exception {
-        return harness.changes.snapshot().declaresNoReplicas();
+        return harness.changes.snapshot().declares(Declaration.NO_REPLICAS);
     }
 
     @Test
@@ -38,8 +39,7 @@ class ReplicaDeclarationTest {
         List.copyOf(cluster.nodes.values()).forEach(cluster::reinstall);
         cluster.nodes.values().forEach(node -> node.stored = StoredConfiguration.EMPTY);
         try (var harness = new Harness(temp, cluster)) {
-            harness.complete(
-                    harness.changes.createCluster(List.of(at(7001), at(7002), at(7003)), 0));
+            harness.complete(harness.create(List.of(at(7001), at(7002), at(7003)), 0));
 
             for (int port = 7004; port <= 7006; port++) {
                 assertThat(isDeclared(harness)).isTrue();

@@ -9,7 +9,6 @@ import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.health.HealthChecks;
 import dev.dunlin.controlplane.health.PlaceChecks;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
-import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import dev.dunlin.controlplane.workflow.plan.Scale;
@@ -50,7 +49,7 @@ class VotersTest {
         }
         cluster.runDunlin();
         var harness = new Harness(temp, cluster);
-        harness.complete(harness.changes.createShards(places, Durability.ASYNC));
+        harness.complete(new Creations(harness.changes).ofShards(places, null));
         return harness;
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.workflow.journal.Order;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
+import dev.dunlin.controlplane.workflow.plan.DurabilityChoice;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Scale;
 import java.nio.file.Path;
@@ -50,7 +51,13 @@ class WarmUpWaitTest {
 
         Plan plan(Changes changes) throws Exception {
             return switch (this) {
-                case CREATE, CREATE_WITH_COLD_REPLICA -> changes.createCluster(at(7001, 7006), 1);
+                case CREATE, CREATE_WITH_COLD_REPLICA ->
+                        new Creations(changes)
+                                .create(
+                                        at(7001, 7006),
+                                        1,
+                                        false,
+                                        new DurabilityChoice.Request(null, false));
                 case ADD_PRIMARY -> changes.addNode(at(7007, 7007).getFirst(), false, "", true);
                 case ADD_REPLICA -> changes.addNode(at(7007, 7007).getFirst(), true, "", false);
                 case SCALE ->

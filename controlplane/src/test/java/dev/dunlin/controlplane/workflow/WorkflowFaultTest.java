@@ -15,6 +15,7 @@ import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
 import dev.dunlin.controlplane.workflow.journal.Order;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
 import dev.dunlin.controlplane.workflow.journal.WorkflowStore;
+import dev.dunlin.controlplane.workflow.plan.DurabilityChoice;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import dev.dunlin.controlplane.workflow.plan.Step;
@@ -93,9 +94,14 @@ class WorkflowFaultTest {
         Plan plan(Changes changes) throws Refused {
             return switch (this) {
                 case CREATE ->
-                        changes.createCluster(
-                                List.of(at(7001), at(7002), at(7003), at(7004), at(7005), at(7006)),
-                                1);
+                        new Creations(changes)
+                                .create(
+                                        List.of(
+                                                at(7001), at(7002), at(7003), at(7004), at(7005),
+                                                at(7006)),
+                                        1,
+                                        false,
+                                        new DurabilityChoice.Request(null, false));
                 case MIGRATE, MIGRATE_WHOLE ->
                         changes.reshard(List.of(), "127.0.0.1:7002", 0, MOVED);
                 case DROP_OLD_KEYS -> changes.reshard(List.of(), "127.0.0.1:7002", 0, OLD);

@@ -145,7 +145,8 @@ public final class ConfigurationStore {
     /// {@return the fields of INFO that say where the directives come from that the control plane stores by itself}
     ///
     /// `own` is the value that the node was started with. A `stored` value replaces it at the next start. For `cluster-voters` it is empty
-    /// unless somebody has chosen it, because the control plane chooses otherwise.
+    /// unless somebody has chosen it, because the control plane chooses otherwise. For the same reason, `given` marks an `appendfsync` that
+    /// is not just the default.
     public Map<String, String> directiveSources() {
         var fields = new LinkedHashMap<String, String>();
         for (Setting<?> setting :
@@ -166,6 +167,10 @@ public final class ConfigurationStore {
                                 + entry.value().toLowerCase(Locale.ROOT)
                                 + ",version="
                                 + entry.version();
+            }
+            if (setting.equals(Directives.APPEND_FSYNC)
+                    && !storedSettings.given(setting).isEmpty()) {
+                text += ",given=1";
             }
             fields.put("directive_" + setting.name().replace('-', '_'), text);
         }

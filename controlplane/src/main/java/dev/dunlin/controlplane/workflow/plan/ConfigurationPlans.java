@@ -9,6 +9,7 @@ import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.config.Declaration;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.controlplane.configuration.ConfigurationCopy;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
@@ -110,7 +111,7 @@ public record ConfigurationPlans(KnownNodes known, ClusterSnapshot snapshot) {
     /// {@return a warning for each joining node that cannot store the cluster's stored configuration}
     public List<String> cannotStore(List<NodeProbe> joining) {
         // The first version of a cluster without replicas says only that, and no node needs it.
-        long emptyVersion = snapshot.declaresNoReplicas() ? 1 : 0;
+        long emptyVersion = snapshot.declares(Declaration.NO_REPLICAS) ? 1 : 0;
         boolean anyStored =
                 snapshot.topology().nodes().stream()
                         .anyMatch(node ->

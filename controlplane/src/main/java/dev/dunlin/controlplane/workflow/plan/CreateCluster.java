@@ -5,18 +5,15 @@ import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
-import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
-import dev.dunlin.controlplane.nodeclient.DirectiveSource;
 import dev.dunlin.controlplane.planner.PlacementPlanner;
 import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.topology.Place;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Makes one cluster out of empty nodes: first slots, then epochs, introductions and replicas.
@@ -28,19 +25,16 @@ import java.util.stream.Stream;
 public final class CreateCluster {
     private CreateCluster() {}
 
-    /// Plans the cluster, and chooses the roles of the nodes.
-    public static Plan plan(List<NodeProbe> nodes, int replicas, Durability durability)
+    /// Chooses the roles of the nodes.
+    public static PlacementPlanner.Placement place(List<NodeProbe> nodes, int replicas)
             throws Refused {
         var places = new HashMap<HostPort, Place>();
         nodes.forEach(node -> places.put(node.address(), node.place()));
         try {
-            return plan(
-                    nodes,
-                    PlacementPlanner.place(
-                            nodes.stream().map(NodeProbe::address).toList(),
-                            replicas,
-                            address -> places.getOrDefault(address, Place.of(address))),
-                    durability);
+            return PlacementPlanner.place(
+                    nodes.stream().map(NodeProbe::address).toList(),
+                    replicas,
+                    address -> places.getOrDefault(address, Place.of(address)));
         } catch (IllegalArgumentException e) {
             throw new Refused(
                     Refused.Code.INVALID,
@@ -55,17 +49,14 @@ public final class CreateCluster {
         for (NodeProbe node : nodes) {
             node.requireEmpty();
         }
-        var warnings = new ArrayList<>(placement.warnings());
-        Optional<NodeProbe> older =
-                nodes.stream().filter(CreateCluster::needsSlotsFirst).findFirst();
-        boolean lossless = durability.lossless() && older.isEmpty();
-        if (lossless) {
-            requireLosslessPossible(nodes, placement, durability);
-        } else if (durability.lossless()) {
-            warnings.add(
-                    "the cluster is async until it is switched, because "
-                            + older.orElseThrow().address()
-                            + " is a redis-server or an older Dunlin");
+        boolean lossless = durability.lossless();
+        for (var shard : placement.shards()) {
+            if (1 + shard.replicas().size() < durability.copiesMin()) {
+                throw SwitchDurability.tooFewNodes(
+                        shard.primary().toString(),
+                        1 + shard.replicas().size(),
+                        durability.copiesMin());
+            }
         }
         var steps = new ArrayList<Step>();
         var replicas = new ArrayList<Step.Member>();
@@ -80,6 +71,9 @@ public final class CreateCluster {
         }
         var members = nodes.stream().map(NodeProbe::member).toList();
         steps.add(new Step.JoinNodes(members.subList(1, members.size()), members.getFirst()));
+        nodes.stream()
+                .filter(node -> lossless && !node.hasAof())
+                .forEach(node -> steps.add(new Step.EnableAof(node.member(), "")));
         steps.addAll(
                 lossless
                         ? losslessShards(nodes, placement.shards(), durability)
@@ -88,7 +82,8 @@ public final class CreateCluster {
         if (!replicas.isEmpty()) {
             steps.add(new Step.AwaitReplicas(replicas));
         }
-        return BusSecretPlans.atCreation(plan(steps, nodes, placement.shards(), warnings), nodes);
+        return BusSecretPlans.atCreation(
+                plan(steps, nodes, placement.shards(), placement.warnings()), nodes);
     }
 
     /// Plans what is left to do for these lossless shards, which have no slots yet. Each of `nodes` is a member or blank.
@@ -106,7 +101,9 @@ public final class CreateCluster {
                 node.requireEmpty();
                 joining.add(node.member());
             }
-            requireAof(node);
+            if (!node.hasAof()) {
+                throw DurabilityChoice.lacksAof(node);
+            }
         }
         var steps = new ArrayList<Step>();
         if (!joining.isEmpty()) {
@@ -155,39 +152,6 @@ public final class CreateCluster {
             }
         }
         return steps;
-    }
-
-    /// Earlier releases refuse ADDSLOTS in a lossless shard. They also lack this field of `INFO`.
-    private static boolean needsSlotsFirst(NodeProbe node) {
-        return DirectiveSource.of(node.info(), DirectiveSource.APPEND_ONLY).isEmpty();
-    }
-
-    private static void requireLosslessPossible(
-            List<NodeProbe> nodes, PlacementPlanner.Placement placement, Durability durability)
-            throws Refused {
-        if (nodes.size() < SwitchDurability.KEEPERS) {
-            throw SwitchDurability.impossible(
-                    "it needs " + SwitchDurability.KEEPERS + " nodes as keepers",
-                    "start more nodes, and name them all");
-        }
-        for (NodeProbe node : nodes) {
-            requireAof(node);
-        }
-        for (var shard : placement.shards()) {
-            if (1 + shard.replicas().size() < durability.copiesMin()) {
-                throw SwitchDurability.tooFewNodes(
-                        shard.primary().toString(),
-                        1 + shard.replicas().size(),
-                        durability.copiesMin());
-            }
-        }
-    }
-
-    private static void requireAof(NodeProbe node) throws Refused {
-        if (Info.number(node.info(), "aof_enabled", 0) != 1) {
-            throw SwitchDurability.impossible(
-                    node.address() + " has appendonly no", "start that node with appendonly yes");
-        }
     }
 
     private static Plan plan(

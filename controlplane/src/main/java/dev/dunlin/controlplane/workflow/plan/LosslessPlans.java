@@ -65,7 +65,8 @@ public final class LosslessPlans {
     /// {@return the plan, in which a shard without slots is switched on before it gets those of a lossless shard}
     ///
     /// Throws [Refused] if slots would move between a lossless and an async shard, or to a shard that would refuse writes.
-    public static Plan moving(Plan plan, ClusterSnapshot snapshot) throws Refused {
+    public static Plan moving(Plan plan, ClusterSnapshot snapshot, DefaultCopies copies)
+            throws Refused {
         if (!ShardDurability.anyHasRecord(snapshot)) {
             return plan;
         }
@@ -91,7 +92,10 @@ public final class LosslessPlans {
                                     + ": only one of the two shards is lossless",
                             Advice.of(clusterctl("durability lossless"), " (or async)"));
                 }
-                int copiesMin = (switches ? source : target.orElse(source)).newest().copiesMin();
+                int copiesMin =
+                        copies.after(
+                                switches ? source : target.orElse(source),
+                                move.target().members().size());
                 if (source.isLossless() && move.target().members().size() < copiesMin) {
                     throw SwitchDurability.tooFewNodes(
                             move.targetName(), move.target().members().size(), copiesMin);
@@ -106,8 +110,8 @@ public final class LosslessPlans {
     }
 
     /// Throws [Refused] if a lossless shard cannot do without `node`.
-    public static void requireDispensable(ClusterSnapshot snapshot, ClusterNode node)
-            throws Refused {
+    public static void requireDispensable(
+            ClusterSnapshot snapshot, ClusterNode node, DefaultCopies copies) throws Refused {
         if (!ShardDurability.anyHasRecord(snapshot)) {
             return;
         }
@@ -122,11 +126,12 @@ public final class LosslessPlans {
             return;
         }
         requireNotOnlyCopy(snapshot, node);
+        int copiesMin = copies.after(shard, shard.nodes().size() - 1);
         if (!node.isPrimary()
                 && shard.inSync().contains(node)
-                && shard.inSync().size() <= shard.newest().copiesMin()) {
+                && shard.inSync().size() <= copiesMin) {
             throw SwitchDurability.tooFewNodes(
-                    shard.primary().name(), shard.inSync().size() - 1, shard.newest().copiesMin());
+                    shard.primary().name(), shard.inSync().size() - 1, copiesMin);
         }
     }
 

@@ -6,6 +6,7 @@ import static dev.dunlin.base.advice.Advice.commandName;
 
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SetAsideCopy;
@@ -148,6 +149,10 @@ public record NodeProbe(
                                 + keys
                                 + " keys, so save them and copy its dump file first",
                         cli + " save");
+    }
+
+    boolean hasAof() {
+        return Info.number(info, "aof_enabled", 0) == 1;
     }
 
     Step.Member member() {

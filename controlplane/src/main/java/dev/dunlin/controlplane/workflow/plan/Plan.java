@@ -145,6 +145,11 @@ public record Plan(
                 .madeFor(cluster);
     }
 
+    /// {@return this plan with the steps of `part` at its end}
+    public Plan followedBy(Plan part) {
+        return withSteps(Stream.concat(steps.stream(), part.steps.stream()).toList());
+    }
+
     /// @param more strings, or [Advice]
     public Plan withWarnings(List<?> more) {
         return with(

@@ -8,6 +8,7 @@ import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.Topology;
+import dev.dunlin.base.config.Declaration;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.nodeclient.Voting;
@@ -185,8 +186,9 @@ public final class Scale {
                             + " replicas",
                     clusterctl("scale --help"));
         }
+        var copies = new DefaultCopies(snapshot, snapshot.declares(Declaration.DEFAULT_COPIES));
         for (ShardDurability shard : ShardDurability.all(snapshot)) {
-            if (shard.isLossless() && replicas + 1 < shard.newest().copiesMin()) {
+            if (shard.isLossless() && replicas + 1 < copies.after(shard, replicas + 1)) {
                 throw SwitchDurability.tooFewNodes(
                         shard.primary().name(), replicas + 1, shard.newest().copiesMin());
             }

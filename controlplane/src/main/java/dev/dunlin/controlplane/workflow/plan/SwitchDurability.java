@@ -18,7 +18,7 @@ public final class SwitchDurability {
     /// A lossless shard stores its record on this many nodes.
     public static final int KEEPERS = 3;
 
-    private static final String WEAKENS = "this weakens durability: ";
+    static final String WEAKENS = "this weakens durability: ";
 
     private SwitchDurability() {}
 
@@ -128,15 +128,27 @@ public final class SwitchDurability {
             }
         }
         return plan(
-                snapshot.topology(),
-                steps,
-                steps.isEmpty()
-                        ? List.of()
-                        : List.of(
-                                WEAKENS + "a failover can lose acknowledged writes from then on"));
+                snapshot.topology(), steps, steps.isEmpty() ? List.of() : asyncWarnings(snapshot));
     }
 
-    private static Plan plan(Topology topology, List<Step> steps, List<String> warnings) {
+    private static List<Advice> asyncWarnings(ClusterSnapshot snapshot) {
+        var warnings =
+                new ArrayList<>(
+                        List.of(
+                                Advice.of(
+                                        WEAKENS
+                                                + "a failover can lose acknowledged writes from then on")));
+        if (snapshot.topology().nodes().stream()
+                .anyMatch(node -> DurabilityStatus.of(snapshot, node).syncsToDisk())) {
+            warnings.add(
+                    Advice.of(
+                            "writes still wait for the primary's disk; to end that too: ",
+                            clusterctl("config set appendfsync=everysec")));
+        }
+        return warnings;
+    }
+
+    private static Plan plan(Topology topology, List<Step> steps, List<?> warnings) {
         return Plan.of(
                 Plan.Kind.SET_DURABILITY, topology.fingerprint(), steps, List.of(), warnings, 0);
     }
@@ -198,7 +210,9 @@ public final class SwitchDurability {
             throw impossible(
                     name
                             + " is a redis-server or an older Dunlin, which cannot be a member or keeper of an in-sync set",
-                    "upgrade that node, or replace it with a Dunlin node");
+                    Advice.of(
+                            "upgrade that node, or replace it with a Dunlin node; a mixed cluster needs ",
+                            clusterctl("durability async")));
         }
     }
 

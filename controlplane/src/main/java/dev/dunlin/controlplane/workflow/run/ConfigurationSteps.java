@@ -8,6 +8,7 @@ import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.config.Declaration;
 import dev.dunlin.base.config.StoredBusSecret;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.controlplane.configuration.ConfigurationCopy;
@@ -168,17 +169,14 @@ final class ConfigurationSteps {
                     || newest.equals(next.revertedTo(before))) {
                 return this;
             }
-            boolean noReplicas =
-                    (next.declaresNoReplicas() == before.declaresNoReplicas() ? newest : next)
-                            .declaresNoReplicas();
+            Map<Declaration, Boolean> declared = next.declaredSince(before);
             if (newest.values().entrySet().containsAll(set.entrySet())
-                    && newest.declaresNoReplicas() == noReplicas) {
+                    && newest.declaring(declared).equals(newest)) {
                 return new Change(newest, newest);
             }
             return set.keySet().stream()
                             .allMatch(item -> newest.value(item).equals(before.value(item)))
-                    ? new Change(
-                            newest, newest.next(set, List.of()).declaringNoReplicas(noReplicas))
+                    ? new Change(newest, newest.next(set, List.of()).declaring(declared))
                     : this;
         }
     }

@@ -15,6 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
@@ -44,14 +45,6 @@ public record StoredConfiguration(long version, SortedMap<ConfigItem, Entry> ent
 
     /// The longest text.
     public static final int BYTES_MAX = 2 << 20;
-
-    /// The line that says that the cluster has no replicas on purpose (ADR 116). It has the form of a deleted user, because that is the only
-    /// line that earlier releases keep and pass on without any effect. They would not start with an unknown setting.
-    public static final ConfigItem NO_REPLICAS =
-            new ConfigItem(ConfigItem.Kind.USER, "dunlin:no-replicas");
-
-    /// The field of INFO that shows [#declaresNoReplicas].
-    public static final String NO_REPLICAS_FIELD = "stored_no_replicas";
 
     private static final String HEADER = "dunlin-configuration 1";
     private static final String DELETED = "reset";
@@ -100,18 +93,28 @@ public record StoredConfiguration(long version, SortedMap<ConfigItem, Entry> ent
                 && entry.value().equals(DELETED);
     }
 
-    public boolean declaresNoReplicas() {
-        return isDeleted(NO_REPLICAS);
+    public boolean declares(Declaration declaration) {
+        return isDeleted(declaration.item());
     }
 
-    /// {@return the same version with or without that declaration} Call it on the result of [#next].
-    public StoredConfiguration declaringNoReplicas(boolean declared) {
-        if (declared == declaresNoReplicas()) {
-            return this;
-        }
+    /// {@return the same version, with the declarations that are true here and without the false ones} Call it on the result of [#next].
+    public StoredConfiguration declaring(Map<Declaration, Boolean> declarations) {
         var changed = new TreeMap<>(entries);
-        changed.compute(NO_REPLICAS, (_, _) -> declared ? new Entry(DELETED, version) : null);
+        declarations.forEach((declaration, declared) -> {
+            if (declared) {
+                changed.putIfAbsent(declaration.item(), new Entry(DELETED, version));
+            } else {
+                changed.remove(declaration.item());
+            }
+        });
         return new StoredConfiguration(version, changed);
+    }
+
+    /// {@return the declarations that were made (true) or withdrawn (false) since `before`}
+    public Map<Declaration, Boolean> declaredSince(StoredConfiguration before) {
+        return Stream.of(Declaration.values())
+                .filter(each -> declares(each) != before.declares(each))
+                .collect(Collectors.toMap(each -> each, this::declares));
     }
 
     public List<ConfigItem> deletedUsers() {

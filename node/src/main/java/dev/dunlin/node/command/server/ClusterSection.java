@@ -5,6 +5,7 @@ import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.DataLineage;
 import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.LocalNode;
+import dev.dunlin.base.config.Declaration;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.base.discovery.PortRules;
 import dev.dunlin.base.feed.FeedState;
@@ -82,13 +83,12 @@ public final class ClusterSection {
         DataPosition data = position(services.cluster());
         // The error that every write gets now, apart from OOM.
         RespError refusal = ctx.runner().writeRefusal();
-        text.field(
-                        "stored_configuration_version",
-                        services.storedConfiguration().current().version())
-                .field(
-                        StoredConfiguration.NO_REPLICAS_FIELD,
-                        services.storedConfiguration().current().declaresNoReplicas())
-                .field("announced_location", settings.get(Directives.CLUSTER_ANNOUNCE_LOCATION))
+        StoredConfiguration stored = services.storedConfiguration().current();
+        text.field("stored_configuration_version", stored.version());
+        for (Declaration declaration : Declaration.values()) {
+            text.field(declaration.field(), stored.declares(declaration));
+        }
+        text.field("announced_location", settings.get(Directives.CLUSTER_ANNOUNCE_LOCATION))
                 .field("cluster_voters", settings.get(Directives.CLUSTER_VOTERS))
                 .field("data_epoch", data.epoch())
                 .field("data_offset", data.offset())

@@ -66,7 +66,7 @@ class StoredConfigurationNodeTest {
         ask(node, "CONFIG", "SET", "appendfsync", "everysec");
 
         assertThat(info(node, "directive_appendfsync"))
-                .isEqualTo("now=everysec,own=no,stored=always,version=1");
+                .isEqualTo("now=everysec,own=no,stored=always,version=1,given=1");
         assertThat(info(node, "directive_appendonly")).isEqualTo("now=no,own=no");
         assertThat(info(node, "directive_cluster_voters")).isEqualTo("now=primaries,own=");
     }
