@@ -3,6 +3,7 @@ package dev.dunlin.cli.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,11 @@ class StandbyBackupTest {
                     ",none,0,false",
                     "p,standby,1,false",
                     "v|0-8191,1,5000-8191,");
+            Await.until(
+                    "the other shard learns the role of its cluster",
+                    () ->
+                            String.valueOf(west.at(1, "INFO", "cluster"))
+                                    .contains("standby_role:standby"));
             Path place = temp.resolve("backups");
 
             assertThat(west.clusterctl(4, "backup", place, "--wait", 0))

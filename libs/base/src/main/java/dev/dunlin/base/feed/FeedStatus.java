@@ -59,6 +59,12 @@ public record FeedStatus(
                 : PartnerAnswer.CLEAR;
     }
 
+    /// {@return the same for a standby without any of its slots}
+    public FeedStatus lacking(int slots) {
+        return new FeedStatus(
+                role, generation, -1, slots, archiveLagMs, standby, partnerId, answer);
+    }
+
     public boolean isFenced() {
         return role == Pairing.FENCED.role() && generation == Pairing.FENCED.generation();
     }

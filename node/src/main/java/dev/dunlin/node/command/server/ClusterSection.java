@@ -10,6 +10,7 @@ import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.base.discovery.PortRules;
 import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.base.feed.FeedStatus;
+import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.node.acl.LoginInfo;
 import dev.dunlin.node.backup.ServiceReports;
 import dev.dunlin.node.cluster.ClusterMember;
@@ -116,11 +117,20 @@ public final class ClusterSection {
 
     public static FeedStatus feed(CommandContext ctx) {
         FeedState state = ctx.keyspace().feed().state();
-        return FeedStatus.of(
-                state.paired(ctx.keyspace().feed().clusterRole().enforcedOn(state.pairing())),
-                ctx.keyspace().feed().position(),
-                ctx.services().exactTime().toEpochMilli(),
-                ChangeFeed.asksPartner(ctx.services().settings()));
+        FeedStatus status =
+                FeedStatus.of(
+                        state.paired(
+                                ctx.keyspace().feed().clusterRole().enforcedOn(state.pairing())),
+                        ctx.keyspace().feed().position(),
+                        ctx.services().exactTime().toEpochMilli(),
+                        ChangeFeed.asksPartner(ctx.services().settings()));
+        ClusterMember member = ctx.services().cluster();
+        // A shard that has the role only from its cluster has copied nothing.
+        return member != null
+                        && status.role() == Pairing.Role.STANDBY
+                        && state.pairing().role() != Pairing.Role.STANDBY
+                ? status.lacking(member.view().myShardSlots().count())
+                : status;
     }
 
     public static ServiceReports.Facts serviceReports(NodeServices services, FeedStatus feed) {
