@@ -97,6 +97,15 @@ public final class ClusterSecrets {
     }
 
     /// {@return the file with the tokens of the control plane}
+    /// {@return the nodes' password; empty if the cluster was made without one}
+    String password() {
+        try {
+            return exist() ? Passwords.read(password).all().getFirst() : "";
+        } catch (IOException e) {
+            throw unusable(password, e);
+        }
+    }
+
     public Path tokenFile() {
         return tokens;
     }

@@ -239,7 +239,7 @@ public final class LocalCluster {
 
     private boolean isEnding(ManagedProcess process) {
         return processes.isRunning(process)
-                ? Ports.ping(process.port()) == Ports.Answer.NONE
+                ? Ports.ping(process.port(), "") == Ports.Answer.NONE
                 : !Ports.taken(List.of(process.port(), process.port() + Ports.BUS_OFFSET))
                         .isEmpty();
     }
@@ -370,7 +370,7 @@ public final class LocalCluster {
                 process,
                 () ->
                         IntStream.range(process.port(), process.port() + process.ports())
-                                .mapToObj(Ports::ping)
+                                .mapToObj(port -> Ports.ping(port, secrets.password()))
                                 .filter(answer -> answer != Ports.Answer.READY)
                                 .findFirst()
                                 .orElse(Ports.Answer.READY));

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.local;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /// Finds out what listens on ports of this machine.
@@ -63,15 +65,23 @@ final class Ports {
         }
     }
 
-    /// {@return what a node at this port answers to PING}
-    static Answer ping(int port) {
+    /// {@return what a node at this port answers to PING} Without its password, a node does not say that it is loading.
+    static Answer ping(int port, String password) {
         try (var socket = new Socket()) {
             socket.connect(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MS);
             socket.setSoTimeout(TIMEOUT_MS);
-            socket.getOutputStream().write("PING\r\n".getBytes(StandardCharsets.US_ASCII));
-            byte[] start = socket.getInputStream().readNBytes(5);
-            String text = new String(start, StandardCharsets.US_ASCII);
+            String auth =
+                    password.isEmpty()
+                            ? ""
+                            : "*2\r\n$4\r\nAUTH\r\n$%d\r\n%s\r\n"
+                                    .formatted(password.getBytes(UTF_8).length, password);
+            socket.getOutputStream().write((auth + "PING\r\n").getBytes(UTF_8));
+            InputStream in = socket.getInputStream();
+            String text = new String(in.readNBytes(5), UTF_8);
+            if (text.equals("+OK\r\n")) {
+                text = new String(in.readNBytes(5), UTF_8);
+            }
             if (text.equals("-LOAD")) {
                 return Answer.LOADING;
             }

@@ -75,7 +75,7 @@ class UndoTest {
                         .results()
                         .skip(1)
                         .map(word -> word.group().replace("'", ""))
-                        .filter(word -> !word.equals("--dry-run"))
+                        .map(word -> word.equals("--dry-run") ? "--yes" : word)
                         .toList();
         return shop.clusterctl(0, words);
     }
