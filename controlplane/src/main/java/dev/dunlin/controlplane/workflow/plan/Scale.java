@@ -121,12 +121,6 @@ public final class Scale {
 
     private void requireVoters() throws Refused {
         var voting = new Voting(snapshot);
-        if (nodesAfter() < SwitchDurability.KEEPERS && ShardDurability.anyHasRecord(snapshot)) {
-            throw new Refused(
-                    Refused.Code.PRECONDITION,
-                    "lossless mode needs " + SwitchDurability.KEEPERS + " nodes as keepers",
-                    clusterctl("scale --replicas 2").asTyped());
-        }
         if (nodesAfter() == 2 && voting.applies() && voting.allVote()) {
             throw new Refused(
                     Refused.Code.PRECONDITION,
@@ -135,6 +129,16 @@ public final class Scale {
                             clusterctl("scale --replicas 2").asTyped(),
                             " (or do without automatic failover: ",
                             clusterctl("config set cluster-voters=primaries"),
+                            ")"));
+        }
+        if (nodesAfter() < SwitchDurability.KEEPERS && ShardDurability.anyHasRecord(snapshot)) {
+            throw new Refused(
+                    Refused.Code.PRECONDITION,
+                    "lossless mode needs " + SwitchDurability.KEEPERS + " nodes as keepers",
+                    Advice.of(
+                            clusterctl("scale --replicas 2").asTyped(),
+                            " (or first ",
+                            clusterctl("durability async"),
                             ")"));
         }
     }
