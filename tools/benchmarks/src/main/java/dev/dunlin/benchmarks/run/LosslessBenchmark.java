@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 
 /// Measures a shard in lossless mode: writes at the strength `disk`, reads beside writes on a slow disk, and the strength `memory`.
 ///
@@ -37,6 +38,7 @@ final class LosslessBenchmark {
 
     private final List<Contender> waitingPeers = new ArrayList<>();
     private final List<Contender> otherBuilds = new ArrayList<>();
+    private final List<Contender> asyncPeers = new ArrayList<>();
 
     LosslessBenchmark(Pinning pinning, Effort effort, Report report) {
         this.pinning = pinning;
@@ -74,6 +76,9 @@ final class LosslessBenchmark {
             throws IOException, InterruptedException {
         for (ServerSpec other : specs.subList(0, specs.size() - 1)) {
             addOther(disk.under(other));
+            if (!ServerProcess.isDunlin(other)) {
+                asyncPeers.add(Contender.of(form(other, "everysec").primary()));
+            }
         }
         Shard lossless = formSyncing(disk.under(specs.getLast()));
         lossless.makeLossless();
@@ -84,9 +89,11 @@ final class LosslessBenchmark {
         }
 
         List<DurableWrites> writes = new ArrayList<>(diskStrength(async, judged, clients));
+        writes.addAll(besideAsyncPeers(judged, "disk", "always"));
         List<SlowDiskReads> reads = disk.isBuilt() ? reads(disk) : List.of();
         lossless.configure("appendfsync", "everysec");
         writes.addAll(memoryStrength(async, judged));
+        writes.addAll(besideAsyncPeers(judged, "memory", "everysec"));
         return new Result(writes, reads);
     }
 
@@ -167,6 +174,41 @@ final class LosslessBenchmark {
                         .toList();
     }
 
+    /// Measures what a user of Redis pays for lossless mode.
+    private List<DurableWrites> besideAsyncPeers(
+            Contender judged, String strength, String appendfsync) throws IOException {
+        if (asyncPeers.isEmpty()) {
+            return List.of();
+        }
+        report.note("");
+        report.note(
+                "one replica, strength "
+                        + strength
+                        + ", beside peers in async mode with appendfsync everysec");
+        List<Workload> cells =
+                List.of(
+                        new Workload(
+                                Command.SET,
+                                PIPELINE,
+                                PIPELINED_CLIENTS,
+                                VALUE_BYTES,
+                                effort.keys()),
+                        new Workload(Command.SET, 1, PIPELINED_CLIENTS, VALUE_BYTES, effort.keys()),
+                        new Workload(Command.SET, 1, 1, VALUE_BYTES, effort.keys()),
+                        new Workload(
+                                Command.GET,
+                                PIPELINE,
+                                PIPELINED_CLIENTS,
+                                VALUE_BYTES,
+                                effort.keys()));
+        List<Contender> all = new ArrayList<>(asyncPeers);
+        all.add(judged);
+        return new ThroughputBenchmark(pinning, effort, all)
+                .runAll(cells, report).stream()
+                        .map(result -> new DurableWrites(appendfsync, result))
+                        .toList();
+    }
+
     private Shard formSyncing(ServerSpec spec) throws IOException, InterruptedException {
         Shard shard = form(spec, "always");
         syncing.add(shard.primary());
@@ -177,7 +219,9 @@ final class LosslessBenchmark {
             throws IOException, InterruptedException {
         var shard = new Shard();
         shards.add(shard);
-        shard.form(spec, pinning, PersistenceTests.appendOnly(appendfsync));
+        Map<String, String> directives = DeployedBenchmark.directives(ServerProcess.isDunlin(spec));
+        directives.put("appendfsync", appendfsync);
+        shard.form(spec, pinning, directives);
         return shard;
     }
 }
