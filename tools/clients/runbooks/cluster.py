@@ -76,16 +76,15 @@ class Node:
 class Cluster:
     """Three shards, whose primaries are the nodes 1 to 3. `data` is what was written, and has not been given up."""
 
-    def __init__(self, *directives: str, replicas: int = 1, lossless: bool = False, name: str = "shop", network: str = "10.0.0") -> None:
+    def __init__(self, *directives: str, replicas: int = 1, lossless: bool | None = None, name: str = "shop", network: str = "10.0.0") -> None:
         self.name, self.network, self.directives = name, network, directives
         self.nodes: dict[int, Node] = {}
         self.data: dict[str, str] = {}
         addresses = [node.address for node in self.start(*range(1, 4 + 3 * replicas))]
         self.seeds = ",".join(addresses)
-        run("clusterctl", "create", *addresses, "--replicas", str(replicas), "--name", name, "--yes")
+        mode = [] if lossless is None else ["--durability", "lossless" if lossless else "async"]
+        run("clusterctl", "create", *addresses, "--replicas", str(replicas), "--name", name, *mode, "--yes")
         run("clusterctl", "context", "set", name, "--seed", self.seeds, "--replace")
-        if lossless:
-            self.ctl("durability", "lossless", "--yes")
 
     def __getitem__(self, number: int) -> Node:
         return self.nodes[number]

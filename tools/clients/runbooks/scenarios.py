@@ -60,7 +60,7 @@ def lose_first_shard(book: Runbook, cluster: Cluster) -> None:
 
 
 def shard_lost(book: Runbook) -> None:
-    cluster = Cluster("appendfsync always")
+    cluster = Cluster("appendfsync always", lossless=False)
     cluster.write("order")
     cluster.ctl("backup", "/srv/backups")
     later = cluster.write("later", 300)
