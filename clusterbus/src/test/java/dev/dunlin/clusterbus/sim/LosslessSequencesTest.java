@@ -24,6 +24,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// One sequence of faults each, in a lossless cluster of three shards. Node 0 is the primary of slot 0 and node 3 its replica; node 1 is
 /// another primary and node 4 its replica. [LosslessInvariant] is checked all the time.
@@ -374,6 +375,29 @@ class LosslessSequencesTest {
 
             assertThat(cluster.serving(0)).isSameAs(primary);
             write(cluster);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4, 5})
+    void givenAReleasedReplica_whenEachNodeForgetsItAsSoonAsItMay_thenItCanBeReset(int leaving) {
+        forEachCluster(cluster -> {
+            SimNode gone = cluster.node(leaving);
+            String id = gone.id().value();
+            List<SimNode> others =
+                    cluster.nodes().stream().filter(node -> node.index != leaving).toList();
+            others.forEach(node -> node.command(new ClusterCommand.ReleaseNode(id)));
+            for (int ms = 0;
+                    ms < 5_000
+                            && others.stream()
+                                    .anyMatch(node -> node.view().node(gone.id()) != null);
+                    ms++) {
+                others.forEach(node -> node.command(new ClusterCommand.Forget(id)));
+                cluster.runFor(1);
+            }
+
+            assertThat(gone.command(new ClusterCommand.Reset(false, false)))
+                    .isEqualTo(CommandResult.OK);
         });
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.state;
 
+import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.base.cluster.SlotSet;
@@ -106,14 +107,32 @@ public final class RecordStore {
     /// {@return a record that needs `node` as a member or a keeper, or null}
     public @Nullable ShardRecord needing(NodeId node) {
         for (KeptRecord one : kept.values()) {
-            ShardRecord record = one.record();
-            if (record != null
-                    && record.protectsData()
-                    && (record.hasMember(node) || record.hasKeeper(node))) {
-                return record;
+            if (needs(one.record(), node)) {
+                return one.record();
             }
         }
-        return null;
+        return outdatedAt(node);
+    }
+
+    private static boolean needs(@Nullable ShardRecord record, NodeId node) {
+        return record != null
+                && record.protectsData()
+                && (record.hasMember(node) || record.hasKeeper(node));
+    }
+
+    /// {@return the record of our shard by which a working `node` still believes that it is needed} Once we have forgotten that node,
+    /// nobody would tell it otherwise, and it would refuse CLUSTER RESET for ever.
+    private @Nullable ShardRecord outdatedAt(NodeId id) {
+        Node node = mine() != null && core.myself().leadsSlots() ? core.table.find(id) : null;
+        KeptRecord theirs =
+                node == null || node.has(NodeFlags.PFAIL | NodeFlags.FAIL)
+                        ? null
+                        : node.record.confirmedRecord;
+        return theirs != null
+                        && theirs.shard().equals(core.myself().shardId())
+                        && needs(theirs.record(), id)
+                ? theirs.record()
+                : null;
     }
 
     /// Promises `term` to the attempt `nonce`, unless that term or a higher one is promised already.
