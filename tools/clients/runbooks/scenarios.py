@@ -123,7 +123,7 @@ def majority_lost(book: Runbook, lossless: bool) -> None:
 
 
 def replicas_lost(book: Runbook) -> None:
-    cluster = Cluster()
+    cluster = Cluster(lossless=False)
     cluster.write("order")
     cluster.kill(4, 5, 6)
     book.watch("check", "MAJORITY_LOST", "cluster-voters=primaries", status=UNHEALTHY)

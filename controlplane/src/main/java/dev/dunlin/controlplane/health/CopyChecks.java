@@ -107,7 +107,7 @@ final class CopyChecks {
         Advice reuse =
                 Advice.of(
                         "to use the node again, send it CLUSTER RESET HARD and add it with ",
-                        clusterctl("add-node", copy.place()));
+                        clusterctl("add-node", copy.place(), "--replica"));
         return new Finding(
                 Check.LOST_NODE_RETURNED,
                 Severity.WARN,

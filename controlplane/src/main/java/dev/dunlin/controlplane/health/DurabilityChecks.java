@@ -88,7 +88,8 @@ final class DurabilityChecks {
                             changing
                                     ? Remedy.NONE
                                     : Remedy.clusterctl("durability lossless --strength disk")
-                                            .noting("or memory")));
+                                            .noting(
+                                                    "for faster writes, choose memory instead of disk")));
         }
         if (!afterRestart.isEmpty()) {
             findings.add(
@@ -126,7 +127,8 @@ final class DurabilityChecks {
                             Remedy.clusterctl(
                                             "durability lossless --min-copies",
                                             shard.workingCopies())
-                                    .noting("start or add a replica, or make do with fewer copies");
+                                    .noting(
+                                            "first start a replica, or add one with add-node --replica; only if you cannot, make do with fewer copies");
                     case WAITING_FOR_DISK ->
                             Remedy.NONE.noting(
                                     "free or repair that disk, or bring a replica into the in-sync set");

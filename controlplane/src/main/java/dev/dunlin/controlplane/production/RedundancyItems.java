@@ -13,6 +13,7 @@ import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.nodeclient.Voting;
 import dev.dunlin.controlplane.production.Inspection.Member;
+import dev.dunlin.controlplane.workflow.plan.SwitchDurability;
 import java.util.List;
 import java.util.Optional;
 
@@ -77,6 +78,9 @@ final class RedundancyItems {
                         Remedy.clusterctl("durability lossless"),
                         "cluster.durability=lossless",
                         "");
+        Remedy confirm =
+                check.orInChart(
+                        Remedy.clusterctl("durability async"), "cluster.durability=async", "");
         ClusterSnapshot snapshot = check.snapshot();
         if (snapshot.declares(Declaration.ASYNC_CHOSEN)
                 || !snapshot.allShow(Declaration.ASYNC_CHOSEN)) {
@@ -91,9 +95,18 @@ final class RedundancyItems {
                     "ASYNC_NOT_CHOSEN",
                     "cluster",
                     evidence + ", and nobody has chosen async mode",
-                    lossless.noting(
-                            "if your application can lose writes, as a cache can, run the same with async"));
+                    suitsAsync(check)
+                            ? confirm.noting("this confirms the mode")
+                            : lossless.noting(
+                                    "or choose async, if your application can lose writes"));
         }
+    }
+
+    /// {@return whether the cluster is a cache, or too small for lossless mode}
+    private static boolean suitsAsync(Inspection check) {
+        return check.members().size() < SwitchDurability.KEEPERS
+                || check.withSettings().stream()
+                        .anyMatch(node -> node.setting("maxmemory-policy").startsWith("allkeys-"));
     }
 
     private static void copies(Inspection check, ShardDurability shard) {

@@ -98,6 +98,7 @@ public final class Recover {
         List<Survivors.Shard> shards = recover.survivors.shards();
         if (shards.stream().anyMatch(recover.survivors::isStopped)) {
             recover.plan(shards);
+            shards.forEach(shard -> recover.warnOfFewCopies(shard.durability()));
         } else {
             recover.finishLoad(shards);
         }
@@ -167,6 +168,20 @@ public final class Recover {
             lost.forEach(node -> steps.add(new Step.ForgetNode(node)));
         }
         steps.add(new Step.AwaitAgreement());
+    }
+
+    private void warnOfFewCopies(ShardDurability shard) {
+        long left = Math.max(1, shard.nodes().stream().filter(survivors::answers).count());
+        if (shard.isLossless() && left < shard.newest().copiesMin()) {
+            warnings.add(
+                    Advice.of(
+                            "the shard of "
+                                    + shard.primary().name()
+                                    + " will serve reads, but refuse writes until it has "
+                                    + shard.newest().copiesMin()
+                                    + " nodes (min-copies); after the recovery, run ",
+                            clusterctl("add-node --replica HOST:PORT")));
+        }
     }
 
     private void warnOfSilentNodes() {

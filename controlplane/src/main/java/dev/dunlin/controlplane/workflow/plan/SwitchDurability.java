@@ -102,7 +102,9 @@ public final class SwitchDurability {
             if (!first.equals(wanted)) {
                 later.add(new Step.SetDurability(ref, name, wanted));
             }
-            if (shard.hasSlots() && shard.nodes().size() == wanted.copiesMin()) {
+            if (shard.hasSlots()
+                    && wanted.copiesMin() > 1
+                    && shard.nodes().size() == wanted.copiesMin()) {
                 warnings.add(
                         "the shard of "
                                 + name
