@@ -91,9 +91,9 @@ class UpgradeTest {
     void givenALosslessClusterUnderLoad_whenUpgradedNodeByNode_thenNoAcknowledgedWriteIsLost()
             throws Exception {
         Set<String> acknowledged = ConcurrentHashMap.newKeySet();
-        try (var cluster =
-                new TestCluster(temp, program(FIRST_WITH_LOSSLESS), "--durability", "lossless")) {
+        try (var cluster = new TestCluster(temp, program(FIRST_WITH_LOSSLESS))) {
             cluster.up();
+            cluster.ok("durability", "lossless", "--yes");
             try (var load = addingLoad(cluster, acknowledged)) {
                 DunlinNode.program(temp);
                 List<String> primaries = cluster.primaries();
