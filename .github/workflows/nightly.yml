@@ -63,6 +63,7 @@ jobs:
           - partition,network
           - kill,restart,pause
           - disk,file,clock
+          - endure,operations --durability lossless --directive cluster-voters=all
           - operations,partition,kill
           - all
     steps:
