@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.cluster;
 
+import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeView;
+import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.replication.Replication;
@@ -33,6 +35,9 @@ public final class ShutdownFailover {
     private final ShutdownFailoverRules rules = new ShutdownFailoverRules();
     private long beganMs;
 
+    /// Until when this node stays as a replica; 0 before its slots are handed over.
+    private long staysUntilMs;
+
     public ShutdownFailover(
             NodeLoop loop,
             ChannelFactory<Channel> sockets,
@@ -57,6 +62,7 @@ public final class ShutdownFailover {
             return false;
         }
         beganMs = steadyMs;
+        staysUntilMs = 0;
         rules.begin(replication.log().offset(), steadyMs, deadlineMs);
         replication.asPrimary().requestAcks();
         replication.endOfTurn();
@@ -65,6 +71,9 @@ public final class ShutdownFailover {
 
     /// Does what is due. Called at each tick.
     public End check(long steadyMs) {
+        if (staysUntilMs != 0) {
+            return steadyMs < staysUntilMs ? End.UNDER_WAY : End.HANDED_OVER;
+        }
         ClusterMember member = membership.get();
         if (member == null || !rules.isUnderWay()) {
             return End.KEPT;
@@ -73,12 +82,17 @@ public final class ShutdownFailover {
                 member.view(), replication.asPrimary().acks().connections(), steadyMs)) {
             case ShutdownFailoverRules.Step.Wait _ -> End.UNDER_WAY;
             case ShutdownFailoverRules.Step.Ask(NodeView replica) -> {
-                ask(replica);
+                ask(replica, member.view());
                 yield End.UNDER_WAY;
             }
             case ShutdownFailoverRules.Step.Done _ -> {
                 LOG.info("slots handed over ms={}", steadyMs - beganMs);
-                yield End.HANDED_OVER;
+                staysUntilMs =
+                        steadyMs
+                                + ShutdownFailoverRules.stayMs(
+                                        member.view(),
+                                        settings.get(Directives.CLUSTER_NODE_TIMEOUT));
+                yield check(steadyMs);
             }
             case ShutdownFailoverRules.Step.GiveUp(String reason) -> {
                 LOG.warn("slots not handed over reason=\"{}\"", reason);
@@ -87,11 +101,11 @@ public final class ShutdownFailover {
         };
     }
 
-    private void ask(NodeView replica) {
+    private void ask(NodeView replica, ClusterView view) {
         LOG.info("handing slots over to={} addr={}", replica.id(), replica.address());
         // After the role has changed, this node saves the data set that it has, and does
-        // not sync with the new primary.
-        replication.leave(true);
+        // not sync with the new primary, unless commits wait for it.
+        replication.leave(!view.inSync().lossless());
         FailoverRequest.send(
                 loop,
                 sockets,
@@ -111,6 +125,7 @@ public final class ShutdownFailover {
 
     /// Stops asking replicas. One that has already accepted may still take over.
     public void cancel() {
+        staysUntilMs = Math.min(staysUntilMs, 1);
         rules.end();
     }
 }

@@ -181,4 +181,10 @@ public final class ShutdownFailoverRules {
             search(steadyMs);
         }
     }
+
+    /// {@return for how long the node goes on as a replica after the hand-over} In lossless mode, the new primary waits for a missing member
+    /// for a third of the node timeout. Only after that does it drop one at once.
+    static long stayMs(ClusterView view, long nodeTimeoutMs) {
+        return view.inSync().lossless() ? nodeTimeoutMs * 2 / 5 : 0;
+    }
 }

@@ -182,6 +182,21 @@ class LosslessTest {
     }
 
     @Test
+    void givenAPrimaryThatHandsOverAtItsShutdown_whenItEnds_thenItHasFollowedTheNewOneMeanwhile()
+            throws Exception {
+        LosslessCluster cluster = start("always");
+        cluster.ask(0, "CONFIG", "SET", "auto-failover-on-shutdown", "yes");
+
+        try (RawConnection operator = cluster.connect(0)) {
+            operator.send("SHUTDOWN\r\n");
+            Await.until(
+                    "the old primary follows",
+                    () -> cluster.ask(3, "INFO", "stats").contains("sync_partial_ok:1"));
+            assertThat(cluster.ask(3, "INFO", "replication")).contains("role:master");
+        }
+    }
+
+    @Test
     void givenAWriter_whenRedisCliRemovesAndAddsANodeAndReshards_thenEveryWriteIsThere()
             throws Exception {
         Needs.program("redis-cli");
