@@ -30,6 +30,10 @@ class CreateTest {
             assertThat(servers.cli().run(create)).matches(result -> result.status() == 0);
 
             assertThat(servers.run("SET key value")).isEqualTo("OK");
+            assertThat(servers.each("CLUSTER", "DURABILITY", "STATUS"))
+                    .allSatisfy(status ->
+                            assertThat(status)
+                                    .contains("mode:lossless", "strength:disk", "min_copies:2"));
             assertThat(servers.each("ROLE"))
                     .filteredOn(role -> role.startsWith("slave"))
                     .hasSize(2);

@@ -39,6 +39,20 @@ class ProductionTest {
     @TempDir Path temp;
 
     @Test
+    void givenAnAsyncCluster_whenSomebodyChoosesThatMode_thenOnlyThenIsItNoFailure()
+            throws Exception {
+        try (TestServers servers = TestServers.ofOneShard(temp)) {
+            assertThat(servers.clusterctl(5, "check", "--production")).contains("ASYNC_NOT_CHOSEN");
+
+            servers.clusterctl(0, "durability", "async", "--yes");
+
+            assertThat(servers.clusterctl(5, "check", "--production"))
+                    .contains("ASYNC_REPLICATION")
+                    .doesNotContain("ASYNC_NOT_CHOSEN");
+        }
+    }
+
+    @Test
     void givenAnUnpreparedCluster_whenTheRemediesAreRunAsPrinted_thenTheirItemsPass()
             throws Exception {
         try (TestServers servers = TestServers.ofOneShard(temp)) {

@@ -9,18 +9,17 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The commands of clusterctl on Dunlin nodes in lossless mode.
+/// The commands of clusterctl on Dunlin nodes in lossless mode, which `up` chooses by default.
 @SystemTest
 class LosslessClusterTest {
     @Test
     void
             givenALosslessCluster_whenItFailsOverGrowsShrinksIsRestoredAndTurnsAsync_thenEveryWriteIsThere(
                     @TempDir Path temp) throws Exception {
-        try (var cluster =
-                new TestCluster(temp, DunlinNode.program(temp), "--durability", "lossless")) {
+        try (var cluster = new TestCluster(temp, DunlinNode.program(temp))) {
             cluster.up();
             assertComplete(cluster, 3);
-            assertThat(cluster.state().appendfsync()).isEqualTo("always");
+
             try (var load = new WriteLoad(cluster.port(0))) {
                 load.awaitWrites(200);
 
