@@ -15,7 +15,7 @@
     <!-- Tests that need a Docker daemon run when an image is named: see LocalTopologyTest. -->
     <deploy.test.excludedGroups>docker,repetition</deploy.test.excludedGroups>
     <!-- Only tests use these: a real Helm as a native library, and a parser of Terraform's language. -->
-    <helm-java.version>0.0.19</helm-java.version>
+    <helm-java.version>0.0.21</helm-java.version>
     <hcl4j.version>0.9.8</hcl4j.version>
   </properties>
 
@@ -167,7 +167,7 @@
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>2.9.1</version>
+            <version>2.9.3</version>
             <executions>
               <execution>
                 <goals>

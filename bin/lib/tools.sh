@@ -4,7 +4,7 @@
 # DUNLIN_MIRROR    a URL or a directory that has the files of tools.list, instead of the upstream sites
 
 tools=$user_cache/tools
-PATH=$PATH:$tools/maven/bin
+PATH=$tools/maven/bin:$PATH
 
 # Error Prone and the formatter depend on the compiler's internals, so a later JDK will not do.
 can_build() {
@@ -46,7 +46,7 @@ require_jdk_on_mac() {
 get_tools() {
   require_jdk_on_mac || return 1
   first_java can_build >/dev/null || download "jdk-$(uname -s)-$(uname -m)" "$tools/jdk" || return 1
-  command -v mvn >/dev/null 2>&1 || download maven "$tools/maven"
+  JAVA_HOME=$(first_java can_build) mvn -B --version 2>/dev/null | grep -qE '^Apache Maven (3\.[1-9][0-9]|[4-9])' || download maven "$tools/maven"
 }
 
 # Prints the home of the JDK from which the image and the packages get their runtime. On Linux only.

@@ -13,8 +13,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
-    <redisson.version>4.8.0</redisson.version>
-    <spring-data-redis.version>4.2.0</spring-data-redis.version>
+    <redisson.version>4.9.0</redisson.version>
+    <spring-data-redis.version>4.2.1</spring-data-redis.version>
   </properties>
 
   <dependencies>
@@ -44,11 +44,11 @@
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.15.0</version>
+        <version>3.16.0</version>
       </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.9.0</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <phase>compile</phase>

@@ -6,14 +6,12 @@ import sys
 import time
 from collections.abc import Callable
 from functools import partial
-from typing import TypeVar
 
 from redis import exceptions
 from redis.backoff import NoBackoff
 from redis.cluster import ClusterNode, RedisCluster
 from redis.retry import Retry
 
-T = TypeVar("T")
 TEMPORARY = (
     exceptions.ConnectionError,
     exceptions.TimeoutError,
@@ -53,7 +51,7 @@ def is_temporary(error: Exception) -> bool:
     return isinstance(error, TEMPORARY) or str(error).startswith(TEMPORARY_TEXTS)
 
 
-def retry(command: Callable[[], T]) -> T:
+def retry[T](command: Callable[[], T]) -> T:
     deadline = time.monotonic() + 30
     while True:
         try:

@@ -24,7 +24,7 @@ def run(*command: str) -> str:
     return done.stdout
 
 
-def spawn(log: str, *command: str) -> "subprocess.Popen[bytes]":
+def spawn(log: str, *command: str) -> subprocess.Popen[bytes]:
     with open(log, "a") as output:
         return subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=output, stderr=subprocess.STDOUT)
 

@@ -16,9 +16,9 @@ ROOT = SOURCES.parents[1]
 TARGET = ROOT / "target/clients"
 LOCKS = {"js": "package-lock.json", "python": "requirements.txt", "go": "go.sum"}
 NEEDED = {
-    "js": ("npm", "Node.js 20 with npm; Debian: nodejs npm"),
-    "python": ("python3", "Python 3.11 with venv; Debian: python3-venv"),
-    "go": ("go", "Go 1.26; go.dev"),
+    "js": ("npm", "Node.js 26 with npm; nodejs.org"),
+    "python": ("python3", "Python 3.15 with venv; python.org"),
+    "go": ("go", "Go 1.27; go.dev"),
     "ruby": ("sidekiq", "Sidekiq; Debian: ruby-sidekiq"),
     "java": ("mvn", "Maven; bin/dev tools"),
     "php": ("php", "PHP with phpredis; Debian: php-cli php-redis"),

@@ -100,7 +100,7 @@ class OneShard(Cluster):
         self.durability = durability
         self.ports = range(port, port + 3)
 
-    def __enter__(self) -> "OneShard":
+    def __enter__(self) -> OneShard:
         self.scratch("up", self.folder, str(self.port), "--shards", "1", "--replicas", "2", "--durability", self.durability)
         return self
 

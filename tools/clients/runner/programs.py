@@ -3,7 +3,6 @@
 
 from dataclasses import dataclass
 
-from servers import WAITS
 
 
 @dataclass(frozen=True)
@@ -39,7 +38,6 @@ def go(name, package, purpose):
 
 
 # node-redis looks for the new owner of a slot only when a node redirects it, which a dead one does not. The same happens with redis-server.
-WAITS_REASON = "Its client, node-redis, waits for the killed primary although a replica has taken over."
 
 PROGRAMS = (
     js("bullmq", "job queue with delays, priorities and retries"),
@@ -60,14 +58,8 @@ PROGRAMS = (
     js("rate-limiter-flexible", "rate limiter"),
     go("redis_rate", "github.com/go-redis/redis_rate/v10", "rate limiter with a leaky bucket"),
     python("limits", "limits", "limits_window.py", "rate limiter with sliding windows"),
-    js("connect-redis", "sessions of a web application", crash_error=WAITS, reason=f"{WAITS_REASON} No session is lost."),
+    js("connect-redis", "sessions of a web application"),
     python("redis-py-cache", "redis", "redis_cache.py", "client-side cache", title="redis-py (cache)"),
-    js(
-        "socket.io", "chat across several servers, with sharded Pub/Sub", "@socket.io/redis-adapter",
-        # So it is with redis-server 7.0.
-        change_error="not as expected: the other server hears message",
-        crash_error=WAITS,
-        reason=f"{WAITS_REASON} It also loses its subscription when the channel's slot migrates to another shard.",
-    ),
+    js("socket.io", "chat across several servers, with sharded Pub/Sub", "@socket.io/redis-adapter"),
     js("moleculer", "calls between microservices, with Pub/Sub"),
 )

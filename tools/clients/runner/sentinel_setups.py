@@ -44,7 +44,7 @@ class Setup:
     def form(self) -> None:
         raise NotImplementedError
 
-    def __enter__(self) -> "Setup":
+    def __enter__(self) -> Setup:
         shutil.rmtree(self.folder, ignore_errors=True)
         for host in HOSTS:
             (self.folder / host).mkdir(parents=True)

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 
 /// What `clusterctl check -o json` has said, and what an operator does about it. Pure.
 ///
-/// @param health such as `healthy`; empty if the command printed no result
+/// @param health such as "healthy"; empty if the command printed no result
 /// @param cause the id of the first finding; empty if there is none
 /// @param command the arguments for clusterctl that the first finding advises; none if the operator has to wait
 public record Advice(String health, String cause, List<String> command) {

@@ -91,7 +91,7 @@ public final class Document {
         return map;
     }
 
-    /// {@return `metadata` with `clusterId` and `clusterName`, if the cluster has an identity}
+    /// {@return `metadata` with the id and the name, if the cluster has an identity}
     public static Map<String, Object> withCluster(
             Map<String, Object> metadata, ClusterTag cluster) {
         if (cluster.isKnown()) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.params.SetParams;
 
 class ClusterTest {
     /// With these, a busy machine causes no failover, and does not make one fail.
@@ -37,7 +38,7 @@ class ClusterTest {
     void givenAKeyWithATime_whenTimeIsTurnedAndAReplicaTakesOver_thenItExpiresThere() {
         try (Dunlin dunlin = Dunlin.cluster(1, 1).config(PATIENT).start();
                 Jedis old = Clients.of(dunlin)) {
-            old.setex("key", Duration.ofDays(2).toSeconds(), "v");
+            old.set("key", "v", SetParams.setParams().ex(Duration.ofDays(2).toSeconds()));
             old.set("stays", "v");
             dunlin.advanceTime(Duration.ofDays(1));
 

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.params.SetParams;
 
 class OneNodeTest {
     @Test
@@ -23,7 +24,7 @@ class OneNodeTest {
         Instant start = Instant.ofEpochSecond(1_000_000_000);
         try (Dunlin dunlin = Dunlin.node().clock(InstantSource.fixed(start)).start();
                 Jedis jedis = Clients.of(dunlin)) {
-            jedis.setex("key", 60, "v");
+            jedis.set("key", "v", SetParams.setParams().ex(60));
             jedis.hset("hash", Map.of("goes", "v", "stays", "v"));
             jedis.hexpire("hash", 60, "goes");
 

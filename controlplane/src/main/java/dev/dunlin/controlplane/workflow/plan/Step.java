@@ -181,7 +181,7 @@ public sealed interface Step {
     ///
     /// This has to come before a node is reset or restarted, because then its clients get errors in place of redirects.
     ///
-    /// @param nodes an older journal has a single `node`
+    /// @param nodes an older journal has a single node
     /// @param quietMs for how long they must not have redirected a client; 0 for the default
     record AwaitClients(
             @JsonAlias("node") @JsonFormat(with = JsonFormat.Feature.ACCEPT_SINGLE_VALUE_AS_ARRAY)

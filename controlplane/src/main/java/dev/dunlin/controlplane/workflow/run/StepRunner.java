@@ -156,7 +156,7 @@ final class StepRunner {
                             + refusal.reason().advice();
             if (refusal.reason() == LinkRefusal.Reason.CLOSED) {
                 closed = ", but " + text;
-            } else if (refusal.ageMs() < TimeUnit.NANOSECONDS.toMillis(REPEAT_NS)) {
+            } else if (TimeUnit.MILLISECONDS.toNanos(refusal.ageMs()) < REPEAT_NS) {
                 throw new Failure.StepFailed(
                         "BUS_LINK_REFUSED",
                         node.address() + " cannot join, because " + text,

@@ -72,16 +72,14 @@ public final class RdbText {
     /// The type in Redis's words, then the elements; sorted where the order has no meaning.
     public static String value(RdbValue value) throws IOException {
         List<String> elements = new ArrayList<>();
-        switch (value) {
-            case RdbValue.StringBytes string -> {
-                return "string " + hex(string.bytes());
-            }
+        return switch (value) {
+            case RdbValue.StringBytes string -> "string " + hex(string.bytes());
             case LongString string -> {
                 var whole = new ByteArrayOutputStream();
                 while (string.hasNext()) {
                     whole.writeBytes(string.next());
                 }
-                return "string " + hex(whole.toByteArray());
+                yield "string " + hex(whole.toByteArray());
             }
             case RdbValue.HashPairs hash -> {
                 long count = hash.count();
@@ -91,19 +89,19 @@ public final class RdbText {
                 if (count != elements.size()) {
                     throw new AssertionError(count + " pairs said, " + elements.size() + " came");
                 }
-                return "hash " + sorted(elements);
+                yield "hash " + sorted(elements);
             }
             case RdbValue.TimedHashPairs hash -> {
                 while (hash.next()) {
                     elements.add(hex(hash.field()) + "=" + hex(hash.value()) + "@" + hash.timeMs());
                 }
-                return "hash " + sorted(elements);
+                yield "hash " + sorted(elements);
             }
             case RdbValue.ListElements list -> {
                 while (list.next()) {
                     elements.add(hex(list.element()));
                 }
-                return "list " + String.join(" ", elements);
+                yield "list " + String.join(" ", elements);
             }
             case RdbValue.SetMembers set -> {
                 long count = set.count();
@@ -113,7 +111,7 @@ public final class RdbText {
                 if (count != elements.size()) {
                     throw new AssertionError(count + " members said, " + elements.size() + " came");
                 }
-                return "set " + sorted(elements);
+                yield "set " + sorted(elements);
             }
             case RdbValue.ScoredMembers sortedSet -> {
                 long count = sortedSet.count();
@@ -128,39 +126,33 @@ public final class RdbText {
                 if (count != elements.size()) {
                     throw new AssertionError(count + " members said, " + elements.size() + " came");
                 }
-                return "zset " + sorted(elements);
+                yield "zset " + sorted(elements);
             }
             case RdbValue.StreamParts stream -> {
                 stream.drain();
-                return "stream";
+                yield "stream";
             }
-            case RdbValue.Sketch sketch -> {
-                return "sketch " + hex(sketch.bytes());
-            }
-            case RdbValue.Json json -> {
-                return "json " + hex(json.text());
-            }
+            case RdbValue.Sketch sketch -> "sketch " + hex(sketch.bytes());
+            case RdbValue.Json json -> "json " + hex(json.text());
             case VectorElements vectors -> {
                 List<Blob> parts = new ArrayList<>();
                 while (vectors.next()) {
                     vectors.addTo(parts);
                 }
                 parts.forEach(part -> elements.add(hex(part)));
-                return "vectorset " + String.join(" ", elements);
+                yield "vectorset " + String.join(" ", elements);
             }
             case ArrayElements array -> {
                 while (array.next()) {
                     elements.add(Long.toUnsignedString(array.index()) + "=" + hex(array.value()));
                 }
-                return "array "
+                yield "array "
                         + Long.toUnsignedString(array.nextInsertion())
                         + " "
                         + sorted(elements);
             }
-            case RdbValue.Opaque _ -> {
-                return "module";
-            }
-        }
+            case RdbValue.Opaque _ -> "module";
+        };
     }
 
     private static String sorted(List<String> elements) {

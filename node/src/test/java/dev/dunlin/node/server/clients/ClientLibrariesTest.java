@@ -23,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
-import redis.clients.jedis.JedisPooled;
 import redis.clients.jedis.exceptions.JedisAccessControlException;
 
 /// Unmodified client libraries with their default settings connect to a node with a password and work.
@@ -122,10 +121,14 @@ class ClientLibrariesTest {
     @Test
     void givenPooledJedis_whenUsed_thenItWorksWithItsDefaults() {
         var config = DefaultJedisClientConfig.builder().password(PASSWORD).build();
-        try (var redis = new JedisPooled(new HostAndPort(HOST, node.port()), config)) {
-            assertThat(redis.set("k", "v")).isEqualTo("OK");
-            assertThat(redis.hset("h", FIELDS)).isEqualTo(2);
-            assertThat(redis.hgetAll("h")).isEqualTo(FIELDS);
+        try (var pooled =
+                redis.clients.jedis.RedisClient.builder()
+                        .hostAndPort(HOST, node.port())
+                        .clientConfig(config)
+                        .build()) {
+            assertThat(pooled.set("k", "v")).isEqualTo("OK");
+            assertThat(pooled.hset("h", FIELDS)).isEqualTo(2);
+            assertThat(pooled.hgetAll("h")).isEqualTo(FIELDS);
         }
     }
 

@@ -3,14 +3,14 @@ package dev.dunlin.node.server.failover;
 
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.HostAndPort;
-import redis.clients.jedis.JedisCluster;
+import redis.clients.jedis.RedisClusterClient;
 
-/// JedisCluster with its defaults: 2 s per command, five attempts.
+/// Jedis's cluster client with its defaults: 2 s per command, five attempts.
 final class JedisKeyValues implements KeyValues {
-    private final JedisCluster cluster;
+    private final RedisClusterClient cluster;
 
     JedisKeyValues(int port) {
-        cluster = new JedisCluster(new HostAndPort("127.0.0.1", port));
+        cluster = RedisClusterClient.create(new HostAndPort("127.0.0.1", port));
     }
 
     @Override

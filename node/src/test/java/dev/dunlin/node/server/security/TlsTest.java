@@ -8,6 +8,7 @@ import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.ServerProcess;
 import dev.dunlin.node.server.TlsServers;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Io;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.JedisSocketFactory;
 
 /// Clients with TLS.
 @SystemTest
@@ -124,13 +126,16 @@ class TlsTest {
         // With both native transports on the class path, Lettuce mixes them up.
         System.setProperty("io.lettuce.core.iouring", "false");
         var material = TlsServers.files(servers.client).load();
-        var config =
-                DefaultJedisClientConfig.builder()
-                        .ssl(true)
-                        .sslSocketFactory(servers.context.getSocketFactory())
-                        .timeoutMillis(20_000)
-                        .build();
-        try (var jedis = new Jedis("127.0.0.1", node.tlsPort(), config);
+        JedisSocketFactory sockets =
+                () ->
+                        Io.get(() ->
+                                servers.context
+                                        .getSocketFactory()
+                                        .createSocket("127.0.0.1", node.tlsPort()));
+        try (var jedis =
+                        new Jedis(
+                                sockets,
+                                DefaultJedisClientConfig.builder().timeoutMillis(20_000).build());
                 var lettuce =
                         io.lettuce.core.RedisClient.create(
                                 "rediss://127.0.0.1:" + node.tlsPort())) {

@@ -42,6 +42,7 @@ public final class SlowDisk implements AutoCloseable {
         Process compiler =
                 new ProcessBuilder(
                                 "cc",
+                                "-std=gnu23",
                                 "-shared",
                                 "-fPIC",
                                 "-DSWITCH=\"" + slow + "\"",
