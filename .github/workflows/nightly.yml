@@ -63,7 +63,7 @@ jobs:
           - partition,network
           - kill,restart,pause
           - disk,file,clock
-          - endure,operations --durability lossless --directive cluster-voters=all
+          - endure --interval 25000 --node-timeout 3000 --durability lossless --directive cluster-voters=all
           - operations,partition,kill
           - all
     steps:

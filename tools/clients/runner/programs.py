@@ -4,7 +4,6 @@
 from dataclasses import dataclass
 
 
-
 @dataclass(frozen=True)
 class Program:
     name: str

@@ -25,6 +25,9 @@ final class EnduranceFaults {
     /// About three times as many stalls as get a replica dropped.
     private static final int STALLS_MAX = 20;
 
+    /// A primary counts waits from 250 ms on, and may miss a tenth of a second at each end.
+    private static final long COUNTED_STOP_MS = 450;
+
     private final FaultContext context;
     private final Cluster cluster;
     private final long lagMs;
@@ -103,7 +106,8 @@ final class EnduranceFaults {
                                 Deadline.sleep(faults.lagMs / 10);
                             }
                             faults.expect(
-                                    faults.mayLoseANode(),
+                                    faults.mayLoseANode()
+                                            && faults.lagMs * 4 / 5 >= COUNTED_STOP_MS,
                                     "commits still wait for it after " + stalls + " stalls",
                                     stalls < STALLS_MAX - 2);
                         });
