@@ -5,6 +5,7 @@ import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.clusterbus.wire.KeeperMessage.Kind;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -26,7 +27,8 @@ final class LosslessRaces {
                     LosslessRaces::dieAfterPromises,
                     LosslessRaces::dropBetweenPromiseAndRecord,
                     LosslessRaces::dieWithUncommittedTail,
-                    LosslessRaces::dieWithTheInformedKeeper,
+                    LosslessRaces::dieWithTheInformedKeepers,
+                    LosslessRaces::goOnAlone,
                     LosslessRaces::dieWhileChangingKeepers,
                     LosslessRaces::migrateWithoutNews,
                     LosslessRaces::takeOverUnnoticed,
@@ -55,7 +57,7 @@ final class LosslessRaces {
         var random = new SplittableRandom(seed * 31 + 19);
         var cluster = LosslessScenarios.start(seed, SHARDS, 1, SimCluster.config(), true, 1);
         cluster.nodes().forEach(node -> node.host.busySlot = 0);
-        // Alone in its zone, node 0 becomes one of its own keepers, as in a small cluster.
+
         for (SimNode node : cluster.nodes()) {
             node.locate(new Location(node.index == 0 ? 1 : 2 + node.index % 2, 0));
         }
@@ -145,16 +147,27 @@ final class LosslessRaces {
         healAndWait();
     }
 
-    /// Only one other keeper has the record without the replica.
-    private void dieWithTheInformedKeeper() {
-        SimNode informed = otherKeepers().get(random.nextInt(2));
+    /// Only two keepers have the record without the replica.
+    private void dieWithTheInformedKeepers() {
+        var informed = new ArrayList<>(otherKeepers());
+        informed.remove(random.nextInt(informed.size()));
+        informed.add(primary);
         cluster.network.losesRecords =
-                (from, to, _) ->
-                        (from == primary || from == informed) && to != primary && to != informed;
+                (from, to, _) -> informed.contains(from) && !informed.contains(to);
         dropReplica();
+        informed.stream().filter(node -> node != primary).forEach(cluster::powerOff);
+        // Their replicas take over, so that the voters keep a majority.
+        cluster.runFor(3_000);
         cluster.powerOff(primary);
-        cluster.powerOff(informed);
         healAndWait();
+    }
+
+    /// With `appendfsync everysec`, the primary goes on without its replica.
+    private void goOnAlone() {
+        primary.host.inSync.syncsAlways = false;
+        dropReplica();
+        cluster.runFor(500);
+        primary.host.inSync.syncsAlways = true;
     }
 
     /// The old keepers and the replica hear nothing of the new keepers.
