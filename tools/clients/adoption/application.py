@@ -43,7 +43,7 @@ class Application:
                 return (self.primary or self.server(self.owners.get(route, route[0]))).execute_command(*command)
             except redis.RedisError as error:
                 self.owners.pop(route, None)
-                if not str(error).startswith("MOVED"):
+                if not isinstance(error, redis.exceptions.MovedError):
                     raise
                 self.owners[route] = str(error).split()[-1]
         raise redis.RedisError("too many redirections")
