@@ -4,6 +4,7 @@ package dev.dunlin.examples.payments.service;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.lettuce.core.RedisException;
+import io.lettuce.core.SetArgs;
 import io.lettuce.core.api.async.RedisAsyncCommands;
 import io.lettuce.core.cluster.SlotHash;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
@@ -89,7 +90,7 @@ final class AofWaits implements AutoCloseable {
             RedisAsyncCommands<String, String> commands, String marker) {
         // WAITAOF covers what was logged up to the last write of its connection.
         CompletableFuture<String> marked =
-                commands.psetex(marker, WAIT_MS, "").toCompletableFuture();
+                commands.set(marker, "", SetArgs.Builder.px(WAIT_MS)).toCompletableFuture();
         // A replica reports before it syncs, and unasked only once a second. After WAIT it has
         // synced, so WAITAOF need not wait for that.
         var _ = commands.waitForReplication(1, WAIT_MS);

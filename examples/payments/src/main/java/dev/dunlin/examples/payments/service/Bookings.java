@@ -9,7 +9,7 @@ import java.util.UUID;
 
 /// The rules of the ledger, applied to the rows that one transaction has locked. No I/O.
 final class Bookings {
-    /// A row of the table `payments`. A payment that was declined for lack of funds has one too, so that it stays declined.
+    /// A row of the table of payments. A payment that was declined for lack of funds has one too, so that it stays declined.
     record Row(Payment payment, UUID id, boolean booked) {
         Reply reply() {
             return booked ? Reply.booked(id) : Reply.INSUFFICIENT_FUNDS;
