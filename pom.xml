@@ -54,7 +54,8 @@
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <hash4j.version>0.32.0</hash4j.version>
-    <re2j.version>1.9</re2j.version>
+    <!-- Logs of 1.1.0 are replayed with the matches of this release, and 1.9 finds others (JsonDialectTest). -->
+    <re2j.version>1.8</re2j.version>
     <junit.version>6.1.3</junit.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <logback.version>1.6.10</logback.version>

@@ -14,6 +14,8 @@
   <properties>
     <!-- Tests that need a Docker daemon run when an image is named: see LocalTopologyTest. -->
     <deploy.test.excludedGroups>docker,repetition</deploy.test.excludedGroups>
+    <!-- The Kubernetes classes are made for Jackson 3. -->
+    <jackson3.version>3.2.3</jackson3.version>
     <!-- Only tests use these: a real Helm as a native library, and a parser of Terraform's language. -->
     <helm-java.version>0.0.21</helm-java.version>
     <hcl4j.version>0.9.8</hcl4j.version>
@@ -48,16 +50,18 @@
       <scope>runtime</scope>
     </dependency>
 
-    <!-- The control plane and the CLI need these two, and so do tests here: with scope test they would leave the image. The same goes for the
+    <!-- The Kubernetes client needs these two, and so do tests here: with scope test they would leave the image. The same goes for the
          classes of Kubernetes's objects, which come with the control plane. -->
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
+      <version>${jackson3.version}</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <groupId>tools.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
+      <version>${jackson3.version}</version>
       <scope>runtime</scope>
     </dependency>
 

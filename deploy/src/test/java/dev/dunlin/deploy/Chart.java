@@ -1,16 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.deploy;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.BeanDescription;
-import com.fasterxml.jackson.databind.DeserializationConfig;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.deser.BeanDeserializerBuilder;
-import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.LintResult;
 import io.fabric8.kubernetes.api.model.ConfigMap;
@@ -40,6 +30,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.deser.BeanDeserializerBuilder;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /// The chart as a real Helm renders it, with its objects read into Kubernetes's own classes.
 ///
@@ -74,10 +74,10 @@ final class Chart {
 
     private static final ObjectMapper LENIENT = new ObjectMapper();
     private static final ObjectMapper STRICT =
-            new ObjectMapper(new YAMLFactory())
+            YAMLMapper.builder()
                     .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                    .registerModule(
-                            new SimpleModule().setDeserializerModifier(new NoUnknownFields()));
+                    .addModule(new SimpleModule().setDeserializerModifier(new NoUnknownFields()))
+                    .build();
 
     private final List<HasMetadata> objects;
 
@@ -118,8 +118,8 @@ final class Chart {
 
     /// {@return the objects of rendered `manifests`}
     ///
-    /// @throws JsonProcessingException at the first field or kind that Kubernetes does not know
-    static Chart strict(String manifests) throws JsonProcessingException {
+    /// @throws JacksonException at the first field or kind that Kubernetes does not know
+    static Chart strict(String manifests) throws JacksonException {
 
         List<HasMetadata> objects = new ArrayList<>();
         for (String document : manifests.split("(?m)^---\\s*$", -1)) {
@@ -127,7 +127,7 @@ final class Chart {
             if (tree == null || tree.isMissingNode() || tree.isNull()) {
                 continue;
             }
-            String kind = tree.path("apiVersion").asText() + "/" + tree.path("kind").asText();
+            String kind = tree.path("apiVersion").asString() + "/" + tree.path("kind").asString();
             if (CUSTOM_KINDS.contains(kind)) {
                 objects.add(LENIENT.treeToValue(tree, GenericKubernetesResource.class));
                 continue;
@@ -197,11 +197,11 @@ final class Chart {
     }
 
     /// The model's classes collect unknown fields in a map; without that map they are errors.
-    private static final class NoUnknownFields extends BeanDeserializerModifier {
+    private static final class NoUnknownFields extends ValueDeserializerModifier {
         @Override
         public BeanDeserializerBuilder updateBuilder(
                 DeserializationConfig config,
-                BeanDescription description,
+                BeanDescription.Supplier description,
                 BeanDeserializerBuilder builder) {
             builder.setAnySetter(null);
             return builder;

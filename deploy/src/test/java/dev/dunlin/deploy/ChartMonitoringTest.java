@@ -3,7 +3,6 @@ package dev.dunlin.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.dunlin.testkit.Programs;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Service;
@@ -13,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /// What the chart gives to Prometheus and Grafana.
 class ChartMonitoringTest {
@@ -30,7 +30,7 @@ class ChartMonitoringTest {
                         wanted.stream()
                                 .allMatch(label ->
                                         label.getValue()
-                                                .asText()
+                                                .asString()
                                                 .equals(service.getLabels().get(label.getKey()))))
                 .map(service -> service.getName())
                 .containsExactly(JOB);
@@ -60,7 +60,7 @@ class ChartMonitoringTest {
 
         Programs.run("promtool", "check", "rules", file);
 
-        assertThat(rules.findValuesAsText("expr"))
+        assertThat(rules.findValuesAsString("expr"))
                 .isNotEmpty()
                 .allSatisfy(rule ->
                         assertThat(rule)

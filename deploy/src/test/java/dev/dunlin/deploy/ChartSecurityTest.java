@@ -4,7 +4,6 @@ package dev.dunlin.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.marcnuri.helm.DryRun;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.io.IOException;
@@ -13,6 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /// Which clusters get a password, and where secrets end up.
 class ChartSecurityTest {
@@ -114,7 +114,7 @@ class ChartSecurityTest {
                         .set("tls.certManager.issuerRef.name", "ours")
                         .render();
         JsonNode spec = chart.custom("Certificate").path("spec");
-        String secret = spec.path("secretName").asText();
+        String secret = spec.path("secretName").asString();
         var written =
                 new Volumes(
                         chart,
@@ -129,10 +129,10 @@ class ChartSecurityTest {
         assertThat(written.files(Chart.pod(chart.shards().getFirst())))
                 .containsValues("a", "b", "c");
         assertThat(spec.path("dnsNames"))
-                .map(JsonNode::asText)
+                .map(JsonNode::asString)
                 .contains("*.shop.svc.cluster.local");
         assertThat(spec.path("usages"))
-                .map(JsonNode::asText)
+                .map(JsonNode::asString)
                 .contains("server auth", "client auth");
     }
 

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.marcnuri.helm.LintResult;
 import dev.dunlin.testkit.Words;
 import io.fabric8.kubernetes.api.model.ConfigMap;
@@ -37,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.exc.UnrecognizedPropertyException;
 
 /// Renders the chart with a real Helm, and checks that Kubernetes knows all of it and that the nodes get what they need.
 class ChartTest {

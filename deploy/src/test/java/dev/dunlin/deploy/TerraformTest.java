@@ -7,9 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.bertramlabs.plugins.hcl4j.HCLParser;
 import com.bertramlabs.plugins.hcl4j.HCLParserException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import java.io.IOException;
@@ -27,13 +24,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /// Checks what can be checked of the Terraform module without Terraform: its files parse, its names agree, and the
 /// chart accepts the values that it passes on. `terraform/check` checks format, types and the provider's schema.
 class TerraformTest {
     private static final Path MODULE = Path.of("terraform");
     private static final Pattern USE = Pattern.compile("\\bvar\\.([a-z_]+)");
-    private static final ObjectMapper YAML = new ObjectMapper(new YAMLFactory());
+    private static final ObjectMapper YAML = new YAMLMapper();
 
     @TempDir private Path temp;
 

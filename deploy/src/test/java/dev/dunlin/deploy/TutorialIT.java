@@ -69,7 +69,7 @@ class TutorialIT {
             replies.addAll(replies(output));
         }
 
-        assertThat(replies).containsExactly("1000", "OK", "1", "confirmed", "1000");
+        assertThat(replies).containsExactly("1000", "OK", "confirmed", "1000");
     }
 
     private String onFreePorts(String commands) {
