@@ -5,20 +5,24 @@ package dev.dunlin.node.persistence.aof;
 ///
 /// Without waiting, the clients split into two halves that take turns: while the writes of one half are being synced, those of
 /// the other half arrive, and each sync serves only half of the clients. What one sync included, plus what arrived meanwhile, is
-/// about what all clients write at once. A sync waits for that much, but never longer than a fraction of the time that it takes
-/// itself. A single client never has to wait.
+/// about what all clients write at once. A sync waits for that much, but never longer than it takes itself.
+///
+/// Writes that do not wait for each other's replies never add up to that much. So after a wait in vain, the next syncs wait only
+/// for a fraction of their time.
 ///
 /// Thread: the writer's. No clock: the caller passes in the times.
 final class GroupCommit {
     private static final long PATIENCE_NS_MAX = 2_000_000;
-    private static final int PATIENCE_PART = 4;
+    private static final int SHORT_WAIT_PART = 4;
+    private static final int SHORT_WAITS = 8;
 
     private long expectedBytes;
     private long syncNs;
+    private int shortWaitsLeft;
 
     /// {@return how long to wait at most after the first write, in nanoseconds}
     long patienceNs() {
-        return Math.min(PATIENCE_NS_MAX, syncNs / PATIENCE_PART);
+        return Math.min(PATIENCE_NS_MAX, shortWaitsLeft > 0 ? syncNs / SHORT_WAIT_PART : syncNs);
     }
 
     /// {@return whether more writes are likely to arrive soon, after these bytes}
@@ -33,6 +37,11 @@ final class GroupCommit {
     /// @param meanwhileBytes how many bytes arrived while it was running
     /// @param tookNs how long it took
     void synced(long bytes, long meanwhileBytes, long tookNs) {
+        if (shortWaitsLeft > 0) {
+            shortWaitsLeft--;
+        } else if (isWorthWaiting(bytes)) {
+            shortWaitsLeft = SHORT_WAITS;
+        }
         long together = bytes + meanwhileBytes;
         expectedBytes = Math.max(together, expectedBytes - (expectedBytes >> 3));
         syncNs = syncNs == 0 ? tookNs : (7 * syncNs + tookNs) / 8;

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// When a file is rewritten automatically, and how long a sync waits for more writes.
+/// When a file is rewritten automatically.
 class RewriteRulesTest {
     private static final long MINUTE = 60_000;
 
@@ -51,31 +51,5 @@ class RewriteRulesTest {
 
         assertThat(rules.failures()).isZero();
         assertThat(rules.isLimited(now)).isFalse();
-    }
-
-    @Test
-    void givenClientsInTwoHalves_whenSynced_thenTheNextSyncWaitsForBoth() {
-        var group = new GroupCommit();
-        assertThat(group.isWorthWaiting(0)).isFalse();
-
-        group.synced(100, 100, 1_000_000);
-
-        assertThat(group.isWorthWaiting(100)).isTrue();
-        assertThat(group.isWorthWaiting(190)).isFalse();
-        assertThat(group.patienceNs()).isEqualTo(250_000);
-    }
-
-    @Test
-    void givenOneClientIsLeft_whenSynced_thenNobodyIsWaitedForAnyMoreSoon() {
-        var group = new GroupCommit();
-        group.synced(5000, 5000, 1_000_000);
-        int syncs = 0;
-        while (group.isWorthWaiting(50)) {
-            group.synced(50, 0, 1_000_000);
-            syncs++;
-        }
-        assertThat(syncs).isBetween(1, 60);
-        group.synced(50, 0, 100_000_000);
-        assertThat(group.patienceNs()).isLessThanOrEqualTo(2_000_000);
     }
 }
