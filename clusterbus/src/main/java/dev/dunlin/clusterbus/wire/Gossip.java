@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.wire;
 
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.wire.ext.ClusterSummaryExt;
 import dev.dunlin.clusterbus.wire.ext.PingExtension;
 import java.util.List;
@@ -14,6 +15,16 @@ public record Gossip(List<GossipEntry> entries, List<PingExtension> extensions) 
     public Gossip {
         entries = List.copyOf(entries);
         extensions = List.copyOf(extensions);
+    }
+
+    /// {@return whether the sender says that `receiver` has failed, in which case its answer does not confirm the receiver's lease}
+    public boolean holdsFailed(NodeId receiver) {
+        for (GossipEntry entry : entries) {
+            if (entry.node().equals(receiver)) {
+                return entry.flags().isFailed();
+            }
+        }
+        return false;
     }
 
     /// {@return the sender's cluster, if it is a Dunlin node that has not completed both handshakes with us}

@@ -59,6 +59,8 @@ class SlowNodeTest {
                     assertThat(old.view().owners().owner(0)).isEqualTo(successor.id());
                     assertThat(old.view().health().ok()).isTrue();
                     assertThat(old.view().inSync().leadership()).isNull();
+                    // Otherwise the successor would refuse the clients that it relays.
+                    assertThat(successor.view().node(old.id())).matches(node -> !node.isDown());
                     old.pauseDisk(false);
                     LosslessScenarios.switchOn(cluster, 1);
                 });

@@ -13,8 +13,9 @@ import dev.dunlin.clusterbus.wire.BusHeader;
 /// An answer confirms the lease of the pinging node (the asker) for `EngineConfig.leaseMsOf`.
 /// During that time we do not vote for a replacement of the asker, unless it agreed to a manual
 /// failover. The answer confirms nothing if we have voted for a replacement, if the asker has
-/// failed, or if another node owns slots that it claims. To say so, our gossip then contains the
-/// asker itself, flagged FAIL. Redis ignores such an entry about itself.
+/// failed, if another node owns slots that it claims, or if our disk is stuck before it has the
+/// asker's epoch. To say so, our gossip then contains the asker itself, flagged FAIL. Redis ignores
+/// such an entry about itself.
 public final class LeaseGrants {
     private final Core core;
 
@@ -28,7 +29,9 @@ public final class LeaseGrants {
         boolean confirmed =
                 !asker.isFailed()
                         && core.nowMs >= asker.vote.voteMayWinUntilMs
-                        && !claimsWhatOthersOwn(asker, header);
+                        && !claimsWhatOthersOwn(asker, header)
+                        // A confirmation would wait for the disk, and we would look dead.
+                        && !(core.diskIsStuck && core.outbox.awaitsEpochOf(asker));
         if (confirmed && header.isPrimary()) {
             asker.grant.lastConfirmedMs = core.nowMs;
             asker.grant.leaseReleased = false;

@@ -358,7 +358,7 @@ final class Inbox {
         failures.pongReceived(sender);
         Long sentMs = link.pingsInFlight.poll();
         if (sentMs != null) {
-            boolean holdsUsFailed = GossipRules.holdsFailed(answer.gossip(), core.myself());
+            boolean holdsUsFailed = answer.gossip().holdsFailed(core.myself().id());
             lease.answered(sender, sentMs, answer.header().currentEpoch(), holdsUsFailed);
         }
     }

@@ -52,17 +52,6 @@ public final class GossipRules {
         this.identity = identity;
     }
 
-    /// {@return whether the sender says that we have failed, in which case its answer does not
-    /// confirm our lease}
-    public static boolean holdsFailed(Gossip gossip, Node myself) {
-        for (GossipEntry entry : gossip.entries()) {
-            if (entry.node().equals(myself.id())) {
-                return entry.flags().isFailed();
-            }
-        }
-        return false;
-    }
-
     public void entries(Node sender, Gossip gossip) {
         for (GossipEntry entry : gossip.entries()) {
             Node node = core.table.find(entry.node());

@@ -52,8 +52,8 @@ public final class HeldMessages {
     }
 
     private long saveFor(BusMessage message, Link link) {
-        if (message instanceof Pong) {
-            if (link.node != null) {
+        if (message instanceof Pong answer) {
+            if (link.node != null && !answer.gossip().holdsFailed(link.node.id())) {
                 link.answersAfterSave = Math.max(link.answersAfterSave, link.node.header.epochSave);
             }
             return link.answersAfterSave;

@@ -78,6 +78,11 @@ public final class Outbox {
         viewStale = true;
     }
 
+    /// {@return whether an answer that confirms the lease of `node` would have to wait for the disk}
+    public boolean awaitsEpochOf(Node node) {
+        return !saves.hasEnded(node.header.epochSave);
+    }
+
     /// The running save has ended.
     public void saved() {
         viewStale |= saves.awaitsBinding() || saves.awaitsSync();

@@ -47,7 +47,7 @@ public final class PeerHeader {
     /// Whether its last message said that it is in the in-sync set of its shard.
     public boolean isInSync;
 
-    /// The number of the save that has its configEpoch. Our answers to it wait for that.
+    /// The number of the save that has its configEpoch. Answers that confirm its lease wait for that.
     long epochSave;
 
     /// Since when its messages say that its disk is stuck, 0 if they do not.
