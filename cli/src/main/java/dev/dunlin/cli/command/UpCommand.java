@@ -196,6 +196,9 @@ final class UpCommand implements Callable<Integer> {
                         name.map(wanted -> named(connection, ready, wanted)).orElse(ready);
                 cluster.requireRunning(state);
                 requireDurability(status);
+                if (password.isOwn(session.environment()) && !secrets.exist()) {
+                    requireLocked(state);
+                }
                 report(directory, state, status, ConsoleAddress.of(connection));
             }
             return ExitCode.OK.status();
@@ -211,10 +214,7 @@ final class UpCommand implements Callable<Integer> {
                         Advice.of(clusterctl("up"), " without --user and DUNLIN_USER"));
             }
             secrets.create(PasswordOptions.newPassword(session.terminal(), login));
-        } else if (!secrets.exist()) {
-            session.note(
-                    "this cluster was made without a password: only its control plane gets this one, the nodes stay as they are");
-        } else if (!secrets.isPassword(login.password())) {
+        } else if (secrets.exist() && !secrets.isPassword(login.password())) {
             throw new CliException(
                     ExitCode.PRECONDITION,
                     "this cluster was made with another password",
@@ -222,6 +222,19 @@ final class UpCommand implements Callable<Integer> {
                     Advice.of(
                             clusterctl("up"),
                             " without a password (it uses " + secrets.passwordFile() + ")"));
+        }
+    }
+
+    /// An operator who gives a password expects it to protect the nodes.
+    private static void requireLocked(LocalState state) {
+        if (LocalCluster.hasOpenNode(state)) {
+            throw new CliException(
+                    ExitCode.PRECONDITION,
+                    "this cluster was made without a password, and its nodes still serve clients that have none",
+                    "all processes run",
+                    Advice.of(
+                            "make a new cluster with the password in another --dir, or first give it to the nodes as docs/operate/security.md shows; to go on without one, run ",
+                            clusterctl("up")));
         }
     }
 

@@ -509,6 +509,11 @@ public final class LocalCluster {
         return state.nodeProcesses().stream().anyMatch(new Processes(directory.path())::isRunning);
     }
 
+    /// {@return whether a node serves clients that have not logged in}
+    public static boolean hasOpenNode(LocalState state) {
+        return state.nodePorts().stream().anyMatch(Ports::isOpen);
+    }
+
     /// {@return whether this process runs}
     public boolean isRunning(ManagedProcess process) {
         return processes.isRunning(process);

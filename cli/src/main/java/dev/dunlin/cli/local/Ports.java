@@ -17,6 +17,7 @@ final class Ports {
     static final int BUS_OFFSET = 10_000;
 
     static final int PORT_MAX = 65_535;
+    private static final String PONG = "+PONG";
     private static final int TIMEOUT_MS = 1_000;
 
     private Ports() {}
@@ -67,6 +68,21 @@ final class Ports {
 
     /// {@return what a node at this port answers to PING} Without its password, a node does not say that it is loading.
     static Answer ping(int port, String password) {
+        String text = replyToPing(port, password);
+        if (text.equals("-LOAD")) {
+            return Answer.LOADING;
+        }
+        // Any other error, such as that a password is wanted, comes from a node that serves.
+        return text.equals(PONG) || text.startsWith("-") ? Answer.READY : Answer.NONE;
+    }
+
+    /// {@return whether a node at this port serves clients that have not logged in}
+    static boolean isOpen(int port) {
+        return replyToPing(port, "").equals(PONG);
+    }
+
+    /// {@return the start of the reply; empty if there is none}
+    private static String replyToPing(int port, String password) {
         try (var socket = new Socket()) {
             socket.connect(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MS);
@@ -79,16 +95,9 @@ final class Ports {
             socket.getOutputStream().write((auth + "PING\r\n").getBytes(UTF_8));
             InputStream in = socket.getInputStream();
             String text = new String(in.readNBytes(5), UTF_8);
-            if (text.equals("+OK\r\n")) {
-                text = new String(in.readNBytes(5), UTF_8);
-            }
-            if (text.equals("-LOAD")) {
-                return Answer.LOADING;
-            }
-            // Any other error, such as that a password is wanted, comes from a node that serves.
-            return text.equals("+PONG") || text.startsWith("-") ? Answer.READY : Answer.NONE;
+            return text.equals("+OK\r\n") ? new String(in.readNBytes(5), UTF_8) : text;
         } catch (IOException _) {
-            return Answer.NONE;
+            return "";
         }
     }
 }

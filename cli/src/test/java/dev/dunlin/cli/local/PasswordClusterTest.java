@@ -85,6 +85,27 @@ class PasswordClusterTest {
         }
     }
 
+    @Test
+    void givenAClusterWithoutAPassword_whenUpGetsOne_thenItFailsUntilTheNodesHaveIt()
+            throws Exception {
+        try (var cluster =
+                new TestCluster(
+                        temp, DunlinNode.program(temp), "--in-process", "--replicas", "0")) {
+            cluster.up();
+            var withPassword = cluster.cli().with("DUNLIN_PASSWORD", "late");
+
+            var refused = withPassword.run("up");
+
+            assertThat(refused.err()).contains("still serve clients that have none");
+            assertThat(refused.status()).isEqualTo(4);
+
+            cluster.ok("call", "CONFIG", "SET", "requirepass", "late");
+            var accepted = withPassword.run("up");
+
+            assertThat(accepted.status()).as(accepted.err()).isZero();
+        }
+    }
+
     /// {@return the secret that all nodes use}
     private static String assertOneBusSecret(TestCluster cluster) throws Exception {
         assertThat(
