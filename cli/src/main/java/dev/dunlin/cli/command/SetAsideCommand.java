@@ -291,13 +291,15 @@ final class SetAsideCommand implements Callable<Integer> {
 
     private Merged merge(Servers servers, Path files, LoadSource source, DataRun run)
             throws IOException {
-        // A pattern also leaves the functions of the copy out.
         LoadOptions options =
                 LoadOptions.ofAll(
                                 replace ? LoadOptions.Existing.MERGE : LoadOptions.Existing.KEEP,
                                 skipMemoryCheck)
-                        .accepting(accept.kinds())
-                        .withKeys(KeyPatterns.parse(Objects.requireNonNullElse(match, "*")));
+                        .accepting(accept.kinds());
+        // A pattern leaves the libraries out, so that --replace overwrites only keys.
+        if (match != null || replace) {
+            options = options.withKeys(KeyPatterns.parse(Objects.requireNonNullElse(match, "*")));
+        }
         var merge =
                 new CopyMerge(
                         servers,

@@ -34,6 +34,14 @@ class SetAsideCommandTest {
         return found.group();
     }
 
+    private static void loadLibrary(TestServers servers, String name, int result) throws Exception {
+        servers.each(
+                "FUNCTION",
+                "LOAD",
+                "#!lua name=%1$s\nredis.register_function('%1$s', function() return %2$d end)"
+                        .formatted(name, result));
+    }
+
     private static String check(TestServers servers) {
         return servers.cli().run("check", "--seed", servers.address()).out();
     }
@@ -89,6 +97,24 @@ class SetAsideCommandTest {
             assertThat(servers.loads().getLast().subject().action())
                     .isEqualTo(LoadReport.Action.MERGE);
             assertThat(servers.contents()).isEqualTo(before);
+        }
+    }
+
+    @Test
+    void givenACopyWithLibraries_whenMerged_thenTheMissingOnesAreAddedAndTheOthersStay()
+            throws Exception {
+        try (TestServers servers = TestServers.ofOneShard(temp)) {
+            loadLibrary(servers, "lost", 1);
+            loadLibrary(servers, "kept", 2);
+            servers.run("SET key 1", "SETASIDE SAVE by-hand");
+            String copy = awaitCopy(servers, "by-hand");
+            servers.run("FLUSHALL", "FUNCTION FLUSH");
+            loadLibrary(servers, "kept", 3);
+
+            servers.clusterctl(0, "set-aside", "merge", servers.address(), copy, "--yes");
+
+            assertThat(servers.run("FCALL lost 0")).isEqualTo("1");
+            assertThat(servers.run("FCALL kept 0")).isEqualTo("3");
         }
     }
 
