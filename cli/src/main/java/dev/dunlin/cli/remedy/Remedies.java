@@ -28,12 +28,14 @@ import picocli.CommandLine.Model.CommandSpec;
 /// @param partner leads to the other cluster of its pair
 /// @param commands finds a command by its name
 /// @param seeds returns addresses of the own cluster's nodes; none if they are unknown
+/// @param member returns the node that this run has used because no typed seed led to the cluster
 /// @param repeat adds what the operator has typed to a command
 public record Remedies(
         Route own,
         Route partner,
         Function<String, Optional<CommandSpec>> commands,
         Supplier<List<String>> seeds,
+        Supplier<Optional<String>> member,
         UnaryOperator<AdvisedCommand> repeat) {
     /// Changes nothing.
     public static final Remedies NONE =
@@ -42,6 +44,7 @@ public record Remedies(
                     Route.UNKNOWN,
                     _ -> Optional.empty(),
                     List::of,
+                    Optional::empty,
                     UnaryOperator.identity());
 
     /// A shell would take it as a part of the last option. So the rest of the line becomes a comment.
@@ -51,11 +54,11 @@ public record Remedies(
             Set.of("follow", "status", "switchover", "rejoin");
 
     public Remedies withSeeds(Supplier<List<String>> known) {
-        return new Remedies(own, partner, commands, known, repeat);
+        return new Remedies(own, partner, commands, known, member, repeat);
     }
 
     public Remedies withPartner(Route found) {
-        return new Remedies(own, found, commands, seeds, repeat);
+        return new Remedies(own, found, commands, seeds, member, repeat);
     }
 
     public String sentence(Advice advice) {
@@ -146,7 +149,7 @@ public record Remedies(
         }
         Route route =
                 switch (advised.target()) {
-                    case THIS, AS_TYPED -> own;
+                    case THIS, AS_TYPED -> member.get().map(own::through).orElse(own);
                     case OTHER -> partner.equals(Route.UNKNOWN) ? own.placeholder() : partner;
                     case UNKNOWN -> own.placeholder();
                 };

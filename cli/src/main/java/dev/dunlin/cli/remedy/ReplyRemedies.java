@@ -25,6 +25,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /// Completes the advice in every reply of a control plane, before a command sees it.
@@ -125,6 +126,7 @@ public record ReplyRemedies(Remedies remedies) implements ClientInterceptor {
                 new Route(Map.of("--seed", "FOLLOWER_FROM"), true),
                 remedies.commands(),
                 List::of,
+                Optional::empty,
                 UnaryOperator.identity());
     }
 

@@ -84,6 +84,13 @@ public record Route(Map<String, String> options, boolean direct) {
         return hasContext() ? new Route(Map.of("--context", SOME_CONTEXT), true) : UNKNOWN;
     }
 
+    /// {@return the same route with `member` in place of its seeds, if it has any}
+    Route through(String member) {
+        var changed = new HashMap<>(options);
+        changed.replace("--seed", member);
+        return new Route(changed, direct);
+    }
+
     boolean isOnlyControlPlane() {
         return options.containsKey("--server") && !direct;
     }

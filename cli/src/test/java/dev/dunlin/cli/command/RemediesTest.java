@@ -147,6 +147,7 @@ class RemediesTest {
                         Route.UNKNOWN,
                         after("check").commands(),
                         List::of,
+                        Optional::empty,
                         command -> command);
 
         assertThat(remedies.sentence(Advice.relayed("clusterctl " + advised)))

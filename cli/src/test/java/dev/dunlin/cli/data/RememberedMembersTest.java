@@ -47,6 +47,10 @@ class RememberedMembersTest {
             assertThat(run(temp, 0, "backup", "b", "--context", "shop"))
                     .contains("its member " + shop.address() + " is used");
             run(temp, 0, "backup", "b", "--seed", gone);
+            assertThat(run(temp, 5, "check", "--seed", gone))
+                    .as("advice must work for commands that write keys too")
+                    .contains("--seed " + shop.address())
+                    .doesNotContain("--seed " + gone);
             run(temp, 4, "restore", "b", "--flush", "--yes", "--wait", 0, "--seed", gone);
             assertThat(run(temp, 1, "call", "FLUSHALL", "--yes", "--seed", gone)).contains(gone);
             assertThat(shop.run("GET k")).isEqualTo("v");

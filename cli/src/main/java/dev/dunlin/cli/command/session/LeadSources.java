@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +36,8 @@ final class LeadSources {
 
     /// A follower searches again and again while its cluster is down.
     private final Set<String> noted = ConcurrentHashMap.newKeySet();
+
+    private volatile @Nullable String memberInUse;
 
     /// @param usesControlPlane false after `--no-control-plane`
     LeadSources(
@@ -62,6 +65,11 @@ final class LeadSources {
         return writesKeys
                 ? Leads.NONE
                 : new Leads("", List.of(ofSeed), List::of, listener(context));
+    }
+
+    /// {@return the member that has taken the place of the seeds} Advice names it, because a command that writes keys would not find it.
+    Optional<String> memberInUse() {
+        return Optional.ofNullable(memberInUse);
     }
 
     /// Keeps the members in a status of the context's cluster, for the day when both the seeds and the control plane are gone.
@@ -112,6 +120,7 @@ final class LeadSources {
         return new Leads.Listener() {
             @Override
             public void onSeedsReplaced(String member) {
+                memberInUse = member;
                 noteOnce(
                         "note: no seed leads to the cluster, so its member "
                                 + member

@@ -82,6 +82,7 @@ public final class Session {
                                 choice.partner(),
                                 commands,
                                 List::of,
+                                () -> leads.memberInUse(),
                                 new TypedCommand(typed)::repeat));
         leads =
                 new LeadSources(
