@@ -202,7 +202,7 @@ public final class ReplicaRole {
 
     /// {@return why the last link has ended; empty while one is up} What a primary's error quotes may be a password.
     String linkError() {
-        return lastLinkFailure.split("['`]", 2)[0].strip();
+        return lastLinkFailure.split("`|(?<![A-Za-z])'", 2)[0].strip();
     }
 
     private boolean isRefusingPrimary() {

@@ -403,6 +403,22 @@ class ReplicationFaultTest {
     }
 
     @Test
+    void givenAnErrorWithAnApostrophe_whenItEndsTheLink_thenInfoHasAllOfIt() throws Exception {
+        try (var unlinked = new FakeNode(directory);
+                var replica = new FakeNode(directory)) {
+            unlinked.follow(primary.port());
+
+            replica.follow(unlinked.port());
+
+            Await.until(
+                    "the error is known",
+                    () ->
+                            replica.on(replica.replication().asReplica()::linkError)
+                                    .endsWith("Can't SYNC while not connected with my master"));
+        }
+    }
+
+    @Test
     void givenAReplicaWithoutALink_whenSomebodyWantsToFollowIt_thenItSaysSo() throws Exception {
         try (var node = new FakeNode(directory);
                 var client = new RespClient(node.port())) {
