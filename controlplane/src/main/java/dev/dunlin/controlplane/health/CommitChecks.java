@@ -39,7 +39,7 @@ final class CommitChecks {
                                 + ", mostly for "
                                 + cause,
                         Remedy.NONE.noting(
-                                "look at the CPU, the disk and the network of that node")));
+                                "if a node was down, that explains it; otherwise look at the CPU, the disk and the network of the shard's nodes")));
     }
 
     /// {@return the end of a sentence about these primaries; empty if they name nothing}

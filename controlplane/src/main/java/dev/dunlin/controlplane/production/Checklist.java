@@ -55,7 +55,7 @@ public final class Checklist {
                             RestartItems::restart),
                     row(
                             "persistence",
-                            "every node syncs its writes to disk",
+                            "every node keeps an append-only file, and syncs it at least every second",
                             CapacityItems::persistence,
                             Check.DISK_NEAR_LIMIT),
                     row(
