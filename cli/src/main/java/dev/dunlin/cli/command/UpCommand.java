@@ -233,7 +233,7 @@ final class UpCommand implements Callable<Integer> {
                     "this cluster was made without a password, and its nodes still serve clients that have none",
                     "all processes run",
                     Advice.of(
-                            "make a new cluster with the password in another --dir, or first give it to the nodes as docs/operate/security.md shows; to go on without one, run ",
+                            "make a new cluster with the password in another --dir, and copy the keys with backup and restore; to go on without one, run ",
                             clusterctl("up")));
         }
     }
