@@ -11,10 +11,9 @@ import dev.dunlin.store.keyspace.Database;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.value.string.BitOperation;
-import java.util.Arrays;
 import java.util.List;
 
-/// BITOP: `BITOP AND|OR|XOR|NOT target source...`, written straight from the sources' memory into the target's.
+/// BITOP: `BITOP AND|OR|XOR|NOT target source...`.
 ///
 /// Thread: the node's loop.
 final class BitopCommand {
@@ -43,13 +42,15 @@ final class BitopCommand {
         int[] refs = new int[count];
         int[] lengths = new int[count];
         int bytes = 0;
+        long allBytes = 0;
         for (int i = 0; i < count; i++) {
             refs[i] = ctx.readString(args, i + 3);
             lengths[i] =
                     refs[i] == CommandContext.MISSING ? 0 : Entry.valueBytes(ctx.entry(refs[i]));
             bytes = Math.max(bytes, lengths[i]);
+            allBytes += lengths[i];
         }
-        WorkLimit.requireBytes(ctx, Arrays.stream(lengths).asDoubleStream().sum());
+        WorkLimit.requireBytes(ctx, (double) allBytes);
         if (bytes == 0) {
             deleteTarget(ctx, args);
         } else {

@@ -1,207 +1,74 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.store.value.string;
 
-import dev.dunlin.base.Invariant;
 import dev.dunlin.formats.memory.Memory;
 
-/// BITOP on strings in native memory, one word at a time. A shorter string is treated as if zeros followed it.
+/// BITOP on strings in native memory. A shorter string is treated as if zeros followed it.
 ///
-/// The target may be one of the sources: each word is read from all of them before it is written.
+/// The result is built on the heap, a block at a time, because the JIT does not vectorize a loop that both reads and writes native
+/// memory (ADR 130). So the target may be one of the sources.
 ///
 /// Thread: stateless; called by the thread that owns the memory.
 public enum BitOperation {
-    AND {
-        @Override
-        long apply(long left, long right) {
-            return left & right;
-        }
-
-        @Override
-        int words(long[] sources, int count, long target, int bytes) {
-            int i = 0;
-            for (; i + 32 <= bytes; i += 32) {
-                long at = sources[0] + i;
-                long a = Memory.getLong(at);
-                long b = Memory.getLong(at + 8);
-                long c = Memory.getLong(at + 16);
-                long d = Memory.getLong(at + 24);
-                for (int source = 1; source < count; source++) {
-                    at = sources[source] + i;
-                    a &= Memory.getLong(at);
-                    b &= Memory.getLong(at + 8);
-                    c &= Memory.getLong(at + 16);
-                    d &= Memory.getLong(at + 24);
-                }
-                write(target + i, a, b, c, d);
-            }
-            return i;
-        }
-    },
-    OR {
-        @Override
-        long apply(long left, long right) {
-            return left | right;
-        }
-
-        @Override
-        int words(long[] sources, int count, long target, int bytes) {
-            int i = 0;
-            for (; i + 32 <= bytes; i += 32) {
-                long at = sources[0] + i;
-                long a = Memory.getLong(at);
-                long b = Memory.getLong(at + 8);
-                long c = Memory.getLong(at + 16);
-                long d = Memory.getLong(at + 24);
-                for (int source = 1; source < count; source++) {
-                    at = sources[source] + i;
-                    a |= Memory.getLong(at);
-                    b |= Memory.getLong(at + 8);
-                    c |= Memory.getLong(at + 16);
-                    d |= Memory.getLong(at + 24);
-                }
-                write(target + i, a, b, c, d);
-            }
-            return i;
-        }
-    },
-    XOR {
-        @Override
-        long apply(long left, long right) {
-            return left ^ right;
-        }
-
-        @Override
-        int words(long[] sources, int count, long target, int bytes) {
-            int i = 0;
-            for (; i + 32 <= bytes; i += 32) {
-                long at = sources[0] + i;
-                long a = Memory.getLong(at);
-                long b = Memory.getLong(at + 8);
-                long c = Memory.getLong(at + 16);
-                long d = Memory.getLong(at + 24);
-                for (int source = 1; source < count; source++) {
-                    at = sources[source] + i;
-                    a ^= Memory.getLong(at);
-                    b ^= Memory.getLong(at + 8);
-                    c ^= Memory.getLong(at + 16);
-                    d ^= Memory.getLong(at + 24);
-                }
-                write(target + i, a, b, c, d);
-            }
-            return i;
-        }
-    },
-    NOT {
-        @Override
-        long apply(long left, long right) {
-            throw Invariant.broken("NOT has one operand");
-        }
-
-        @Override
-        long finish(long word) {
-            return ~word;
-        }
-
-        @Override
-        int words(long[] sources, int count, long target, int bytes) {
-            int i = 0;
-            for (; i + 32 <= bytes; i += 32) {
-                long at = sources[0] + i;
-                write(
-                        target + i,
-                        ~Memory.getLong(at),
-                        ~Memory.getLong(at + 8),
-                        ~Memory.getLong(at + 16),
-                        ~Memory.getLong(at + 24));
-            }
-            return i;
-        }
-    },
+    AND(Gate.AND, Gate.AND, Gate.RIGHT),
+    OR(Gate.OR, Gate.OR, Gate.RIGHT),
+    XOR(Gate.XOR, Gate.XOR, Gate.RIGHT),
+    NOT(Gate.NONE, Gate.NONE, Gate.NOT_RIGHT),
     /// What the first source has and none of the others.
-    DIFF {
-        @Override
-        long apply(long left, long right) {
-            return left & ~right;
-        }
-    },
+    DIFF(Gate.OR, Gate.ONLY_RIGHT, Gate.RIGHT),
     /// What any of the others has and the first source has not.
-    DIFF1 {
-        @Override
-        long apply(long left, long right) {
-            return left | right;
-        }
-
-        @Override
-        long combine(Words words, int count) {
-            return others(words, count) & ~words.get(0);
-        }
-    },
+    DIFF1(Gate.OR, Gate.ONLY_LEFT, Gate.NONE),
     /// What the first source has and any of the others.
-    ANDOR {
-        @Override
+    ANDOR(Gate.OR, Gate.AND, Gate.NONE),
+    /// What exactly one source has: what an odd number has, without what is repeated.
+    ONE(Gate.XOR, Gate.XOR, Gate.RIGHT);
+
+    private static final int BLOCK_WORDS = 512;
+
+    /// Fewer words bypass the vector loops. The JIT would not vectorize a loop that it has seen to be short.
+    private static final int LOOP_WORDS_MIN = 16;
+
+    /// A function of two bits, as a sum modulo 2 of some of four terms. So one loop serves all of them.
+    private enum Gate {
+        NONE(0, 0, 0, 0),
+        AND(1, 0, 0, 0),
+        OR(1, 1, 1, 0),
+        XOR(0, 1, 1, 0),
+        RIGHT(0, 0, 1, 0),
+        NOT_RIGHT(0, 0, 1, 1),
+        ONLY_LEFT(1, 1, 0, 0),
+        ONLY_RIGHT(1, 0, 1, 0);
+
+        private final long ofBoth;
+        private final long ofLeft;
+        private final long ofRight;
+        private final long always;
+
+        Gate(long ofBoth, long ofLeft, long ofRight, long always) {
+            this.ofBoth = -ofBoth;
+            this.ofLeft = -ofLeft;
+            this.ofRight = -ofRight;
+            this.always = -always;
+        }
+
         long apply(long left, long right) {
-            return left | right;
+            return (((left & ofBoth) ^ ofRight) & right) ^ (left & ofLeft) ^ always;
         }
-
-        @Override
-        long combine(Words words, int count) {
-            return others(words, count) & words.get(0);
-        }
-    },
-    /// What exactly one source has.
-    ONE {
-        @Override
-        long apply(long left, long right) {
-            return left ^ right;
-        }
-
-        @Override
-        long combine(Words words, int count) {
-            long once = 0;
-            long more = 0;
-            for (int i = 0; i < count; i++) {
-                long word = words.get(i);
-                more |= once & word;
-                once |= word;
-            }
-            return once & ~more;
-        }
-    };
-
-    /// The same word of each source.
-    interface Words {
-        long get(int source);
     }
 
-    /// {@return the word of the result}
-    long combine(Words words, int count) {
-        long word = words.get(0);
-        for (int i = 1; i < count; i++) {
-            word = apply(word, words.get(i));
-        }
-        return finish(word);
-    }
+    /// Combines the sources after the first.
+    private final Gate others;
 
-    final long others(Words words, int count) {
-        long word = 0;
-        for (int i = 1; i < count; i++) {
-            word = apply(word, words.get(i));
-        }
-        return word;
-    }
+    /// Combines that result, on the left, with the first source.
+    private final Gate first;
 
-    abstract long apply(long left, long right);
+    /// Gives the result for a single source.
+    private final Gate alone;
 
-    long finish(long word) {
-        return word;
-    }
-
-    /// Processes everything that can be done in steps of 32 bytes.
-    ///
-    /// @param bytes length of the shortest source
-    /// @return how many bytes are done
-    int words(long[] sources, int count, long target, int bytes) {
-        return 0;
+    BitOperation(Gate others, Gate first, Gate alone) {
+        this.alone = alone;
+        this.others = others;
+        this.first = first;
     }
 
     /// Applies the operation to the first `count` sources, and writes the result.
@@ -210,43 +77,77 @@ public enum BitOperation {
     /// @param lengths of the sources, in bytes
     /// @param bytes length of the longest source, and of the target
     public void run(long[] sources, int[] lengths, int count, long target, int bytes) {
-        int shortest = bytes;
-        for (int i = 0; i < count; i++) {
-            shortest = Math.min(shortest, lengths[i]);
-        }
-        int done = words(sources, count, target, shortest);
-        for (; done + 8 <= bytes; done += 8) {
-            Memory.putLong(target + done, wordAt(sources, lengths, count, done, 8));
-        }
-        if (done < bytes) {
-            long word = wordAt(sources, lengths, count, done, bytes - done);
-            for (; done < bytes; done++) {
-                Memory.putByte(target + done, (byte) word);
-                word >>>= 8;
+        long[] block = new long[Math.min(BLOCK_WORDS, Math.ceilDiv(bytes, Long.BYTES))];
+        long[] repeated = new long[this == ONE && count > 2 ? block.length : 0];
+        for (int at = 0, step; at < bytes; at += step) {
+            step = Math.min(bytes - at, BLOCK_WORDS * Long.BYTES);
+            int words = Math.ceilDiv(step, Long.BYTES);
+            for (int i = count - 1; i >= 0; i--) {
+                int there = Math.clamp(lengths[i] - at, 0, step);
+                if (repeated.length > 0 && i < count - 1) {
+                    markRepeated(repeated, block, words, sources[i] + at, there);
+                }
+                fold(block, words, gate(i, count), sources[i] + at, there);
             }
+            for (int i = 0; i < repeated.length; i++) {
+                block[i] &= ~repeated[i];
+                repeated[i] = 0;
+            }
+            write(block, target + at, step);
         }
     }
 
-    private long wordAt(long[] sources, int[] lengths, int count, int at, int bytes) {
-        return combine(source -> part(sources[source], lengths[source], at, bytes), count);
+    /// {@return how a source is combined with those after it}
+    private Gate gate(int source, int count) {
+        if (source > 0) {
+            return source == count - 1 ? Gate.RIGHT : others;
+        }
+        return count > 1 ? first : alone;
     }
 
-    private static long part(long source, int length, int at, int bytes) {
-        int there = Math.min(bytes, length - at);
-        if (there == 8) {
-            return Memory.getLong(source + at);
+    private static void fold(long[] block, int words, Gate gate, long source, int bytes) {
+        int whole = loopWords(bytes);
+        for (int i = 0; i < whole; i++) {
+            block[i] = gate.apply(block[i], Memory.getLong(source + 8L * i));
         }
-        long word = 0;
-        for (int i = there - 1; i >= 0; i--) {
-            word = word << 8 | (Memory.getByte(source + at + i) & 0xFF);
+        for (int i = whole; i < words; i++) {
+            block[i] = gate.apply(block[i], padded(source, bytes, i));
         }
-        return word;
     }
 
-    private static void write(long at, long a, long b, long c, long d) {
-        Memory.putLong(at, a);
-        Memory.putLong(at + 8, b);
-        Memory.putLong(at + 16, c);
-        Memory.putLong(at + 24, d);
+    private static void markRepeated(
+            long[] repeated, long[] odd, int words, long source, int bytes) {
+        int whole = loopWords(bytes);
+        for (int i = 0; i < whole; i++) {
+            repeated[i] |= odd[i] & Memory.getLong(source + 8L * i);
+        }
+        for (int i = whole; i < words; i++) {
+            repeated[i] |= odd[i] & padded(source, bytes, i);
+        }
+    }
+
+    private static void write(long[] block, long target, int bytes) {
+        int whole = loopWords(bytes);
+        for (int i = 0; i < whole; i++) {
+            Memory.putLong(target + 8L * i, block[i]);
+        }
+        int at = whole * Long.BYTES;
+        for (; at + Long.BYTES <= bytes; at += Long.BYTES) {
+            Memory.putLong(target + at, block[at >>> 3]);
+        }
+        for (; at < bytes; at++) {
+            Memory.putByte(target + at, (byte) (block[at >>> 3] >>> (8 * (at & 7))));
+        }
+    }
+
+    /// {@return how many words a vector loop takes} The JIT needs to see the upper bound (ADR 130).
+    private static int loopWords(int bytes) {
+        return bytes < LOOP_WORDS_MIN * Long.BYTES ? 0 : Math.min(bytes >>> 3, BLOCK_WORDS);
+    }
+
+    /// {@return a word of a string that zeros follow}
+    private static long padded(long source, int bytes, int word) {
+        int left = bytes - word * Long.BYTES;
+        return left > 0 ? Memory.getPrefix(source + 8L * word, left) : 0;
     }
 }

@@ -34,22 +34,27 @@ public final class Bitmap {
                 - Integer.bitCount(after);
     }
 
+    /// Without AVX-512, the JIT's vector code for counting bits is slower than this (ADR 130).
     private static long countBytes(long address, long bytes) {
-        long a = 0;
-        long b = 0;
-        long c = 0;
-        long d = 0;
-        long i = 0;
-        for (; i + 32 <= bytes; i += 32) {
-            a += Long.bitCount(Memory.getLong(address + i));
-            b += Long.bitCount(Memory.getLong(address + i + 8));
-            c += Long.bitCount(Memory.getLong(address + i + 16));
-            d += Long.bitCount(Memory.getLong(address + i + 24));
+        // A word that crosses a cache line takes two loads.
+        int head = (int) Math.min(bytes, -address & 7);
+        long count = head == 0 ? 0 : Long.bitCount(Memory.getPrefix(address, head));
+        long start = address + head;
+        int lines = (int) ((bytes - head) >>> 6);
+        for (int i = 0; i < lines; i++) {
+            count += countFour(start + 64L * i) + countFour(start + 64L * i + 32);
         }
-        for (; i < bytes; i++) {
-            a += Integer.bitCount(Memory.getByte(address + i) & 0xFF);
+        for (long at = start + 64L * lines; at < address + bytes; at += Long.BYTES) {
+            count += Long.bitCount(Memory.getPrefix(at, (int) (address + bytes - at)));
         }
-        return a + b + c + d;
+        return count;
+    }
+
+    private static int countFour(long words) {
+        return Long.bitCount(Memory.getLong(words))
+                + Long.bitCount(Memory.getLong(words + 8))
+                + (Long.bitCount(Memory.getLong(words + 16))
+                        + Long.bitCount(Memory.getLong(words + 24)));
     }
 
     /// {@return the first bit that is `on`, from `first` to `last` inclusive, or -1}

@@ -26,6 +26,13 @@ class BitmapTest {
         return bytes;
     }
 
+    /// Long enough for several blocks of a [BitOperation].
+    private static byte[] someBlocks(Random random) {
+        byte[] bytes = new byte[4096 * random.nextInt(1, 3) + random.nextInt(-9, 300)];
+        random.nextBytes(bytes);
+        return bytes;
+    }
+
     private static boolean bit(byte[] bytes, int position) {
         return position >>> 3 < bytes.length
                 && (bytes[position >>> 3] >>> (7 - (position & 7)) & 1) != 0;
@@ -100,7 +107,7 @@ class BitmapTest {
                     int[] lengths = new int[count];
                     int longest = 0;
                     for (int i = 0; i < count; i++) {
-                        sources[i] = someBytes(random);
+                        sources[i] = random.nextInt(10) == 0 ? someBlocks(random) : someBytes(random);
                         blobs[i] = NativeBlob.of(sources[i]);
                         addresses[i] = blobs[i].address();
                         lengths[i] = sources[i].length;
@@ -110,6 +117,14 @@ class BitmapTest {
                         operation.run(addresses, lengths, count, target.address(), longest);
                         assertThat(target.content())
                                 .isEqualTo(combined(operation, sources, longest));
+                    }
+                    for (NativeBlob source : blobs) {
+                        if (source.bytes() == longest) {
+                            operation.run(addresses, lengths, count, source.address(), longest);
+                            assertThat(source.content())
+                                    .isEqualTo(combined(operation, sources, longest));
+                            break;
+                        }
                     }
                     Arrays.stream(blobs).forEach(NativeBlob::close);
                 });
