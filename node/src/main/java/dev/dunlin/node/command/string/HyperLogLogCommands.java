@@ -122,10 +122,7 @@ public final class HyperLogLogCommands {
         HyperLogLog target =
                 ref == CommandContext.MISSING ? create(ctx, args) : open(ctx, args, 1, ref);
         target.markChangedInPlace();
-        if (dense && !target.toDense()) {
-            throw new CommandException(CORRUPT);
-        }
-        target.takeUnion();
+        target.takeUnion(dense);
         ctx.changed(args, 1);
         reply.ok();
     }

@@ -12,31 +12,43 @@ final class CardinalityEstimate {
 
     private static final double REGISTERS = HyperLogLog.REGISTERS;
 
+    /// The highest value that has a [#weight].
+    private static final int WEIGHED_MAX = 32;
+
+    /// From this bit on, a sum of weights counts the registers that are zero.
+    private static final int ZEROS_SHIFT = 48;
+
     private CardinalityEstimate() {}
+
+    /// {@return what a register adds to the argument of [#ofWeights]: 2 to the power of minus its value, in fixed point}
+    static long weight(int value) {
+        return value == 0 ? 1L << ZEROS_SHIFT : (1L << WEIGHED_MAX) >>> value;
+    }
+
+    /// Same as [#ofHistogram] if no register is above 32, because neither of them has to round its sum then.
+    ///
+    /// @param weights the sum of the weights of all registers
+    static long ofWeights(long weights) {
+        double powers = (double) (weights & (1L << ZEROS_SHIFT) - 1) / (1L << WEIGHED_MAX);
+        return of(powers, (int) (weights >>> ZEROS_SHIFT));
+    }
 
     /// {@return the estimate, or [Long#MIN_VALUE] when it does not fit into a long}
     ///
-    /// @param histogram how many registers have each value, in rows of 64 that are to be added up
-    static long of(int[] histogram) {
-        double sum =
-                REGISTERS
-                        * tau(
-                                (REGISTERS - count(histogram, HyperLogLog.HASH_BITS + 1))
-                                        / REGISTERS);
+    /// @param histogram how many registers have each value
+    static long ofHistogram(int[] histogram) {
+        double powers =
+                REGISTERS * tau((REGISTERS - histogram[HyperLogLog.HASH_BITS + 1]) / REGISTERS);
         for (int value = HyperLogLog.HASH_BITS; value >= 1; value--) {
-            sum = 0.5 * (sum + count(histogram, value));
+            powers = 0.5 * (powers + histogram[value]);
         }
-        sum += REGISTERS * sigma(count(histogram, 0) / REGISTERS);
-        double estimate = ALPHA * REGISTERS * REGISTERS / sum;
-        return estimate < 0x1p63 ? Math.round(estimate) : Long.MIN_VALUE;
+        return of(powers, histogram[0]);
     }
 
-    private static int count(int[] histogram, int value) {
-        int count = 0;
-        for (int row = 0; row < histogram.length; row += 64) {
-            count += histogram[row + value];
-        }
-        return count;
+    private static long of(double powers, int zeros) {
+        double estimate =
+                ALPHA * REGISTERS * REGISTERS / (powers + REGISTERS * sigma(zeros / REGISTERS));
+        return estimate < 0x1p63 ? Math.round(estimate) : Long.MIN_VALUE;
     }
 
     private static double sigma(double x) {

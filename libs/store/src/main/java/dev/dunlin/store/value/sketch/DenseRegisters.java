@@ -12,11 +12,20 @@ import dev.dunlin.formats.memory.Memory;
 final class DenseRegisters {
     static final int BYTES = HyperLogLog.REGISTERS * 6 / 8;
 
-    /// How many counters a histogram has: one per value, in four rows that are added up at the end. Neighbouring registers are
-    /// often equal, and counting them in the same row would make each wait for the one before.
-    static final int HISTOGRAM_COUNTERS = 4 * 64;
-
     private static final int MASK = 0x3F;
+
+    /// The highest bit of each of eight registers.
+    private static final long TOPS = 0x8208_2082_0820L;
+
+    /// The sum of the weights of two registers, by their twelve bits.
+    private static final long[] PAIR_WEIGHTS = new long[1 << 12];
+
+    static {
+        for (int i = 0; i < PAIR_WEIGHTS.length; i++) {
+            PAIR_WEIGHTS[i] =
+                    CardinalityEstimate.weight(i & MASK) + CardinalityEstimate.weight(i >>> 6);
+        }
+    }
 
     private DenseRegisters() {}
 
@@ -28,6 +37,11 @@ final class DenseRegisters {
         int shift = shiftOf(register);
         int word = wordOf(registers, register);
         Memory.putInt(addressOf(registers, register), (word & ~(MASK << shift)) | value << shift);
+    }
+
+    /// Sets a register to `value` unless it is higher.
+    static void raise(long registers, int register, int value) {
+        set(registers, register, Math.max(value, get(registers, register)));
     }
 
     private static int wordOf(long registers, int register) {
@@ -42,46 +56,42 @@ final class DenseRegisters {
         return 8 + (register & 3) * 6;
     }
 
-    /// Counts how many registers have each value.
-    static void countInto(int[] histogram, long registers) {
-        for (long at = registers; at < registers + BYTES; at += 6) {
-            long word = eightAt(at);
-            histogram[(int) word & MASK]++;
-            histogram[64 + ((int) (word >>> 6) & MASK)]++;
-            histogram[128 + ((int) (word >>> 12) & MASK)]++;
-            histogram[192 + ((int) (word >>> 18) & MASK)]++;
-            histogram[(int) (word >>> 24) & MASK]++;
-            histogram[64 + ((int) (word >>> 30) & MASK)]++;
-            histogram[128 + ((int) (word >>> 36) & MASK)]++;
-            histogram[192 + ((int) (word >>> 42) & MASK)]++;
+    /// {@return the first register from `from` on that is not zero, or [HyperLogLog#REGISTERS]}
+    static int nextUsed(long registers, int from) {
+        for (int at = from; at < HyperLogLog.REGISTERS; at = (at | 7) + 1) {
+            long rest = eightAt(registers + (at >>> 3) * 6L) >>> (at & 7) * 6;
+            if (rest != 0) {
+                return at + Long.numberOfTrailingZeros(rest) / 6;
+            }
         }
+        return HyperLogLog.REGISTERS;
     }
 
-    /// Raises each value in `max` to that of the register, where that is greater.
-    static void mergeInto(byte[] max, long registers) {
-        long at = registers;
-        for (int i = 0; i < HyperLogLog.REGISTERS; i += 8) {
-            long word = eightAt(at);
-            for (int j = 0; j < 8; j++) {
-                max[i + j] = (byte) Math.max(max[i + j], (int) word & MASK);
-                word >>>= 6;
-            }
-            at += 6;
+    /// {@return how many elements were added, see [CardinalityEstimate]}
+    static long estimate(long registers) {
+        long weights = 0;
+        long all = 0;
+        for (int i = 0; i < HyperLogLog.REGISTERS / 8; i++) {
+            long eight = eightAt(registers + 6L * i);
+            all |= eight;
+            weights +=
+                    PAIR_WEIGHTS[(int) eight & 0xFFF]
+                            + PAIR_WEIGHTS[(int) eight >>> 12 & 0xFFF]
+                            + (PAIR_WEIGHTS[(int) (eight >>> 24) & 0xFFF]
+                                    + PAIR_WEIGHTS[(int) (eight >>> 36) & 0xFFF]);
         }
-    }
-
-    /// Writes all registers.
-    static void write(byte[] values, long registers) {
-        long at = registers;
-        for (int i = 0; i < HyperLogLog.REGISTERS; i += 8) {
-            long word = 0;
-            for (int j = 7; j >= 0; j--) {
-                word = word << 6 | values[i + j];
-            }
-            Memory.putInt(at, (int) word);
-            Memory.putShort(at + 4, (short) (word >>> 32));
-            at += 6;
+        if ((all & TOPS) == 0) {
+            return CardinalityEstimate.ofWeights(weights);
         }
+        // A register reaches 32 after some billions of elements.
+        int[] histogram = new int[MASK + 1];
+        for (int i = 0; i < HyperLogLog.REGISTERS / 8; i++) {
+            long eight = eightAt(registers + 6L * i);
+            for (int shift = 0; shift < 48; shift += 6) {
+                histogram[(int) (eight >>> shift) & MASK]++;
+            }
+        }
+        return CardinalityEstimate.ofHistogram(histogram);
     }
 
     private static long eightAt(long address) {

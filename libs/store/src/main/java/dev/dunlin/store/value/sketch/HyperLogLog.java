@@ -7,7 +7,6 @@ import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.Entry;
-import java.util.Arrays;
 
 /// A HyperLogLog in the keyspace: a string in Redis's HyperLogLog format, byte for byte.
 ///
@@ -30,6 +29,9 @@ public final class HyperLogLog {
 
     public static final int CHANGED = SparseRegisters.CHANGED;
     public static final int CORRUPT = SparseRegisters.CORRUPT;
+
+    /// Only dense registers can take the change.
+    private static final int NO_ROOM = -2;
 
     static final int HEADER_BYTES = 16;
 
@@ -55,13 +57,9 @@ public final class HyperLogLog {
 
     private final Allocator allocator;
     private final SparseRegisters sparse = new SparseRegisters();
-    private final int[] histogram = new int[DenseRegisters.HISTOGRAM_COUNTERS];
 
-    /// One byte per register: the union of what was merged since [#startUnion].
-    private final byte[] union = new byte[REGISTERS];
-
-    /// The registers of a sparse HyperLogLog while it is converted to a dense one.
-    private final byte[] unpacked = new byte[REGISTERS];
+    /// What was merged since [#startUnion].
+    private final RegisterUnion union = new RegisterUnion();
 
     private long sparseBytesMax = 3000;
 
@@ -73,6 +71,7 @@ public final class HyperLogLog {
     public HyperLogLog(Keyspace keyspace) {
         this.allocator = keyspace.allocator();
         this.database = keyspace.database(0);
+        keyspace.onClose(union::close);
     }
 
     /// @param bytes length of the longest string with sparse registers, header included
@@ -164,8 +163,17 @@ public final class HyperLogLog {
 
     private int add(long element, int elementBytes, long bytesMax) {
         long hash = hash(element, elementBytes);
-        sparse.rewind();
-        return raise(registerOf(hash), countOf(hash), bytesMax);
+        if (!isDense()) {
+            sparse.rewind();
+            int result = raiseSparse(registerOf(hash), countOf(hash), bytesMax);
+            if (result != NO_ROOM) {
+                return result;
+            }
+            if (!toDense()) {
+                return CORRUPT;
+            }
+        }
+        return raiseDense(registerOf(hash), countOf(hash));
     }
 
     static long hash(long element, int elementBytes) {
@@ -181,30 +189,28 @@ public final class HyperLogLog {
         return Long.numberOfTrailingZeros(hash >>> REGISTER_BITS | 1L << HASH_BITS) + 1;
     }
 
-    private int raise(int register, int count, long bytesMax) {
-        if (isDense()) {
-            return raiseDense(register, count);
+    /// {@return what [#add] returns, or [#NO_ROOM]}
+    private int raiseSparse(int register, int count, long bytesMax) {
+        if (count > SparseRegisters.VALUE_MAX) {
+            return NO_ROOM;
         }
-        if (count <= SparseRegisters.VALUE_MAX) {
-            int found = sparse.locate(value(), bytes(), register, count);
-            if (found != CHANGED) {
-                return found;
-            }
-            int bytes = bytes();
-            int growth = sparse.growth();
-            if (growth <= 0 || bytes + growth <= bytesMax) {
-                // This also notifies a running snapshot, so it is called even when there is no
-                // growth.
-                resize(bytes + Math.max(0, growth));
-                int after = sparse.apply(value(), bytes);
-                if (after != bytes()) {
-                    resize(after);
-                }
-                invalidateCount();
-                return CHANGED;
-            }
+        int bytes = bytes();
+        int found = sparse.locate(value(), bytes, register, count);
+        if (found != CHANGED) {
+            return found;
         }
-        return toDense() ? raiseDense(register, count) : CORRUPT;
+        int growth = sparse.growth();
+        if (growth > 0 && bytes + growth > bytesMax) {
+            return NO_ROOM;
+        }
+        // This also notifies a running snapshot, so it is called even when there is no growth.
+        resize(bytes + Math.max(0, growth));
+        int after = sparse.apply(value(), bytes);
+        if (after != bytes()) {
+            resize(after);
+        }
+        invalidateCount();
+        return CHANGED;
     }
 
     private int raiseDense(int register, int count) {
@@ -217,26 +223,24 @@ public final class HyperLogLog {
         return CHANGED;
     }
 
-    /// Converts sparse registers to dense ones, with six bits each.
+    /// Converts sparse registers to dense ones, with six bits each, and ends the union.
     ///
     /// @return false when the registers are corrupt; then nothing has changed
     public boolean toDense() {
         if (isDense()) {
             return true;
         }
-        Arrays.fill(unpacked, (byte) 0);
-        if (!SparseRegisters.mergeInto(unpacked, value(), bytes())) {
+        startUnion();
+        if (!addToUnion()) {
             return false;
         }
-        resize(DENSE_BYTES);
-        Memory.putByte(value() + ENCODING_AT, (byte) DENSE);
-        DenseRegisters.write(unpacked, value() + HEADER_BYTES);
+        takeDenseUnion();
         return true;
     }
 
     /// Begins an empty union.
     public void startUnion() {
-        Arrays.fill(union, (byte) 0);
+        union.start();
     }
 
     /// Adds this HyperLogLog to the union.
@@ -244,35 +248,48 @@ public final class HyperLogLog {
     /// @return false when its registers are corrupt
     public boolean addToUnion() {
         if (isDense()) {
-            DenseRegisters.mergeInto(union, value() + HEADER_BYTES);
+            union.addDense(value() + HEADER_BYTES);
             return true;
         }
-        return SparseRegisters.mergeInto(union, value(), bytes());
+        return union.addSparse(value(), bytes());
     }
 
     /// {@return how many elements the union has}
     public long unionCount() {
-        Arrays.fill(histogram, 0);
-        for (byte register : union) {
-            histogram[register]++;
-        }
-        return CardinalityEstimate.of(histogram);
+        return DenseRegisters.estimate(union.registers());
     }
 
     /// Replaces the registers with the union, which must already include this HyperLogLog.
-    public void takeUnion() {
-        sparse.rewind();
-        for (int i = 0; i < REGISTERS && !isDense(); i++) {
-            if (union[i] > 0 && raise(i, union[i], sparseBytesMax) == CORRUPT) {
-                // The last run is cut off. It can be read, but not split.
-                toDense();
-            }
-        }
-        if (isDense()) {
-            database.beforeChange(ref);
-            DenseRegisters.write(union, value() + HEADER_BYTES);
+    ///
+    /// @param dense whether they become dense even if sparse ones could hold the union
+    public void takeUnion(boolean dense) {
+        if (dense || isDense() || !takeSparseUnion()) {
+            takeDenseUnion();
         }
         invalidateCount();
+    }
+
+    /// {@return whether sparse registers could take all of the union}
+    private boolean takeSparseUnion() {
+        long registers = union.registers();
+        sparse.rewind();
+        int i = DenseRegisters.nextUsed(registers, 0);
+        // A last run that is cut off can be read, but not split.
+        while (i < REGISTERS && raiseSparse(i, DenseRegisters.get(registers, i), sparseBytesMax) >= 0) {
+            i = DenseRegisters.nextUsed(registers, i + 1);
+        }
+        return i == REGISTERS;
+    }
+
+    private void takeDenseUnion() {
+        long registers = union.registers();
+        if (isDense()) {
+            database.beforeChange(ref);
+        } else {
+            resize(DENSE_BYTES);
+            Memory.putByte(value() + ENCODING_AT, (byte) DENSE);
+        }
+        Memory.copy(registers, value() + HEADER_BYTES, DenseRegisters.BYTES);
     }
 
     /// Marks the stored count as out of date, because elements were added.
@@ -295,13 +312,16 @@ public final class HyperLogLog {
     ///
     /// @return false when the registers are corrupt
     public boolean recount() {
-        Arrays.fill(histogram, 0);
+        long count;
         if (isDense()) {
-            DenseRegisters.countInto(histogram, value() + HEADER_BYTES);
-        } else if (!SparseRegisters.countInto(histogram, value(), bytes())) {
-            return false;
+            count = DenseRegisters.estimate(value() + HEADER_BYTES);
+        } else {
+            long weights = SparseRegisters.weights(value(), bytes());
+            if (weights == CORRUPT) {
+                return false;
+            }
+            count = CardinalityEstimate.ofWeights(weights);
         }
-        long count = CardinalityEstimate.of(histogram);
         database.beforeChange(ref);
         Memory.putLong(value() + COUNT_AT, count);
         return true;

@@ -3,7 +3,6 @@ package dev.dunlin.store.value.sketch;
 
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.store.offheap.Allocator;
-import java.util.Arrays;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +27,6 @@ public final class HyperLogLogSelfTest {
     private final long runs;
     private final long element;
     private final SparseRegisters sparse = new SparseRegisters();
-    private final int[] histogram = new int[DenseRegisters.HISTOGRAM_COUNTERS];
     private int runsBytes = HyperLogLog.HEADER_BYTES + 2;
 
     private HyperLogLogSelfTest(long memory) {
@@ -82,14 +80,12 @@ public final class HyperLogLogSelfTest {
             long hash = HyperLogLog.hash(element, Long.BYTES);
             int register = HyperLogLog.registerOf(hash);
             int count = HyperLogLog.countOf(hash);
-            if (DenseRegisters.get(dense, register) < count) {
-                DenseRegisters.set(dense, register, count);
-            }
+            DenseRegisters.raise(dense, register, count);
             stillSparse = stillSparse && addToRuns(register, count);
             if (i == checkpoint) {
                 checkpoint *= 10;
-                long estimate = denseCount();
-                if (stillSparse && estimate != sparseCount()) {
+                long estimate = DenseRegisters.estimate(dense);
+                if (stillSparse && estimate != CardinalityEstimate.ofWeights(SparseRegisters.weights(runs, runsBytes))) {
                     return "TESTFAILED dense/sparse disagree";
                 }
                 double errorMax = i == 10 ? 1 : Math.ceil(ERROR * ERRORS_MAX * i);
@@ -115,17 +111,5 @@ public final class HyperLogLogSelfTest {
             runsBytes = sparse.apply(runs, runsBytes);
         }
         return true;
-    }
-
-    private long denseCount() {
-        Arrays.fill(histogram, 0);
-        DenseRegisters.countInto(histogram, dense);
-        return CardinalityEstimate.of(histogram);
-    }
-
-    private long sparseCount() {
-        Arrays.fill(histogram, 0);
-        SparseRegisters.countInto(histogram, runs, runsBytes);
-        return CardinalityEstimate.of(histogram);
     }
 }

@@ -37,6 +37,12 @@ final class SparseRegisters {
     /// Number of registers in a run, by its first byte; without what the second byte of XZERO adds.
     private static final int[] RUNS = runs();
 
+    /// The weight of those registers.
+    private static final long[] WEIGHTS = weights();
+
+    private static final long EACH_BYTE = 0x0101_0101_0101_0101L;
+    private static final long EVEN_BYTES = 0x00FF_00FF_00FF_00FFL;
+
     /// Where [#locate] continues when it is asked for a higher register: a run, and its first register.
     private int knownAt = HyperLogLog.HEADER_BYTES;
 
@@ -59,6 +65,14 @@ final class SparseRegisters {
         return runs;
     }
 
+    private static long[] weights() {
+        long[] weights = new long[256];
+        for (int i = 0; i < 256; i++) {
+            weights[i] = RUNS[i] * CardinalityEstimate.weight(i < 0x80 ? 0 : valueOf(i));
+        }
+        return weights;
+    }
+
     /// {@return 1 for XZERO, else 0}
     private static int isLong(int first) {
         return first >>> 6 & ~(first >>> 7) & 1;
@@ -77,45 +91,42 @@ final class SparseRegisters {
         return 0x80 | (value - 1) << 2 | (registers - 1);
     }
 
-    /// {@return whether the runs add up to all registers}
-    static boolean countInto(int[] histogram, long value, int bytes) {
-        int registers = 0;
+    /// {@return the sum of the registers' weights for [CardinalityEstimate], or [#CORRUPT] unless the runs add up to all registers}
+    static long weights(long value, int bytes) {
+        long registers = 0;
+        long weights = 0;
         for (int i = HyperLogLog.HEADER_BYTES; i < bytes; i++) {
             int first = Memory.getByte(value + i) & 0xFF;
-            int run = RUNS[first];
-            if (isLong(first) != 0) {
-                run += byteAt(value, bytes, ++i);
+            registers += RUNS[first];
+            weights += WEIGHTS[first];
+            if (first >>> 6 == 1) {
+                int more = byteAt(value, bytes, ++i);
+                registers += more;
+                weights += more * CardinalityEstimate.weight(0);
             }
-            registers += run;
-            if (registers > HyperLogLog.REGISTERS) {
-                return false;
-            }
-            histogram[first < 0x80 ? 0 : valueOf(first)] += run;
         }
-        return registers == HyperLogLog.REGISTERS;
+        return registers == HyperLogLog.REGISTERS ? weights : CORRUPT;
     }
 
-    /// Raises each value in `max` to that of the register, where that is greater.
+    /// Raises each of some [DenseRegisters] to the value of the same register here.
     ///
     /// @return whether the runs add up to all registers
-    static boolean mergeInto(byte[] max, long value, int bytes) {
+    static boolean mergeInto(long dense, long value, int bytes) {
         int register = 0;
         for (int i = HyperLogLog.HEADER_BYTES; i < bytes; i++) {
             int first = Memory.getByte(value + i) & 0xFF;
-            int run = RUNS[first];
-            if (isLong(first) != 0) {
-                run += byteAt(value, bytes, ++i);
-            }
-            if (register + run > HyperLogLog.REGISTERS) {
+            int end = register + RUNS[first] + (first >>> 6 == 1 ? byteAt(value, bytes, ++i) : 0);
+            if (end > HyperLogLog.REGISTERS) {
                 return false;
             }
             if (first >= 0x80) {
-                int count = valueOf(first);
-                for (int j = register; j < register + run; j++) {
-                    max[j] = (byte) Math.max(max[j], count);
+                // Nearly all runs have one register, for which a loop would be slow.
+                DenseRegisters.raise(dense, register, valueOf(first));
+                while (++register < end) {
+                    DenseRegisters.raise(dense, register, valueOf(first));
                 }
             }
-            register += run;
+            register = end;
         }
         return register == HyperLogLog.REGISTERS;
     }
@@ -150,6 +161,7 @@ final class SparseRegisters {
     /// @return [#UNCHANGED] when it is already that high, [#CHANGED] when [#apply] can raise it, [#CORRUPT] when there is no such
     /// register
     int locate(long value, int bytes, int register, int count) {
+        skipWords(value, bytes, register);
         int position = knownAt;
         int start = knownRegister;
         int before = NONE;
@@ -200,6 +212,38 @@ final class SparseRegisters {
         addByte(run(count, 1));
         addRest(first, start + run - 1 - register);
         return CHANGED;
+    }
+
+    /// Moves the known run towards a register, several runs at a time, but leaves at least one run before that of the register.
+    private void skipWords(long value, int bytes, int register) {
+        int position = knownAt;
+        int start = knownRegister;
+        while (position + Long.BYTES <= bytes) {
+            long word = Memory.getLong(value + position);
+            // The second byte of XZERO may look like a first one. Three in a row are ambiguous, but
+            // no server writes that.
+            long likeLong = word >>> 6 & ~word >>> 7 & EACH_BYTE;
+            if ((likeLong & likeLong << 8 & likeLong << 16) != 0) {
+                return;
+            }
+            long seconds = (likeLong & ~(likeLong << 8)) << 8;
+            // The runs that begin in the first seven bytes.
+            int length = 7 + (int) (seconds >>> 56);
+            long runs = word & -1L >>> (Long.SIZE - 8 * length);
+            long firsts = seconds >>> 8;
+            long values = runs >>> 7 & EACH_BYTE & ~seconds;
+            long low = runs & ~(values * 0xFC | firsts * 0xFF);
+            long lowSum = ((low & EVEN_BYTES) + (low >>> 8 & EVEN_BYTES)) * 0x1_0001_0001_0001L >>> 48;
+            long highSum = (runs & firsts * 0x3F) * EACH_BYTE >>> 56;
+            int end = start + (int) ((highSum << 8) + lowSum) + length - Long.bitCount(seconds);
+            if (register < end) {
+                return;
+            }
+            knownAt = position;
+            knownRegister = start;
+            position += length;
+            start = end;
+        }
     }
 
     /// Adds a run with the value of the old run.

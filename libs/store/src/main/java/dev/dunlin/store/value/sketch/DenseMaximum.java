@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.store.value.sketch;
+
+import dev.dunlin.formats.memory.Memory;
+import java.util.Arrays;
+
+/// The highest value of each register among several [DenseRegisters], found with vector instructions and without unpacking them.
+///
+/// Three words contain 32 registers. Thirty lie within a word, and are compared there. The two that are split between words are
+/// collected in an array of their own.
+///
+/// ```
+/// bit 0        60  64   66         126  128  132        192
+///     | ten     | split  | ten       | split  | ten       |
+/// ```
+///
+/// Thread: owned by the node's loop.
+final class DenseMaximum {
+    private static final int WORDS = DenseRegisters.BYTES / Long.BYTES;
+
+    /// The highest bit of each of ten registers that begin at bit 0.
+    private static final long TEN_TOPS = 0x0820_8208_2082_0820L;
+
+    /// The same for four split registers, each in the two bytes that it touches.
+    private static final long SPLIT_TOPS = 0x0800_0200_0800_0200L;
+
+    /// For each word, the highest bits of the registers that lie within it.
+    private static final long[] TOPS = tops();
+
+    private final long[] words = new long[WORDS];
+    private final long[] split = new long[WORDS / 6];
+    private final long[] addedSplit = new long[WORDS / 6];
+
+    private static long[] tops() {
+        long[] tops = new long[WORDS];
+        Arrays.setAll(tops, i -> TEN_TOPS << (2 * (i % 3)));
+        return tops;
+    }
+
+    /// Begins with these registers.
+    void start(long registers) {
+        for (int i = 0; i < WORDS; i++) {
+            words[i] = Memory.getLong(registers + 8L * i);
+        }
+        collectSplit(split, registers);
+    }
+
+    void add(long registers) {
+        raiseWords(words, registers);
+        collectSplit(addedSplit, registers);
+        for (int i = 0; i < split.length; i++) {
+            split[i] = max(split[i], addedSplit[i], SPLIT_TOPS);
+        }
+    }
+
+    private static void raiseWords(long[] words, long registers) {
+        for (int i = 0; i < WORDS; i++) {
+            words[i] = max(words[i], Memory.getLong(registers + 8L * i), TOPS[i]);
+        }
+    }
+
+    /// {@return `old`, with each register that is higher in `added` taken from there}
+    ///
+    /// @param tops the highest bit of each register
+    private static long max(long old, long added, long tops) {
+        long different = old ^ added;
+        // The mean of added and 63 - old, which reaches 32 where added is higher.
+        long mean = (added & different) + ((~different >>> 1) & (tops - (tops >>> 5)));
+        long higher = mean & tops;
+        return old ^ (different & ((higher << 1) - (higher >>> 5)));
+    }
+
+    private static void collectSplit(long[] into, long registers) {
+        for (int i = 0; i < WORDS / 6; i++) {
+            long at = registers + 48L * i;
+            into[i] =
+                    (twoBytes(at + 7) | twoBytes(at + 15) << 16)
+                            | (twoBytes(at + 31) << 32 | twoBytes(at + 39) << 48);
+        }
+    }
+
+    private static long twoBytes(long address) {
+        return Memory.getShort(address) & 0xFFFFL;
+    }
+
+    /// Writes all registers.
+    void write(long registers) {
+        for (int i = 0; i < WORDS / 3; i++) {
+            long two = split[i >>> 1] >>> (32 * (i & 1));
+            long first = two >>> 4 & 0x3F;
+            long second = two >>> 22 & 0x3F;
+            long at = registers + 24L * i;
+            Memory.putLong(at, (words[3 * i] & -1L >>> 4) | first << 60);
+            Memory.putLong(at + 8, first >>> 4 | (words[3 * i + 1] & -1L >>> 4 << 2) | second << 62);
+            Memory.putLong(at + 16, second >>> 2 | (words[3 * i + 2] & -1L << 4));
+        }
+    }
+}
