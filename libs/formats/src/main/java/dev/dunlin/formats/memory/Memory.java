@@ -81,6 +81,11 @@ public final class Memory {
         }
     }
 
+    /// For loops that the JIT is to vectorize. A NaN may lose its bits.
+    public static float getFloat(long address) {
+        return RAW ? RawFloats.get(address) : Float.intBitsToFloat(getInt(address));
+    }
+
     /// {@return the first 8 of `bytes` bytes as one number, filled up with zeros} There must be at least one; no others are read.
     public static long getPrefix(long address, int bytes) {
         if (bytes >= Long.BYTES) {

@@ -10,7 +10,7 @@ import dev.dunlin.store.offheap.Entry;
 ///
 /// ```
 /// value     | u32 root of the table | u32 element where searches begin | u32 dimension | u32 dimension of the input or 0 |
-///           | u16 links | u8 quantization | u8 loading | u32 elements with attributes | i64 last id | i64 number of the set |
+///           | u16 links | u8 quantization | u8 flags | u32 elements with attributes | i64 last id | i64 number of the set |
 ///           | u32 changes |
 /// element   | header | name | i64 id | f32 length | f32 range | u32 attribute bytes | u8 top layer |
 ///           | vector | layer 0 | layer 1 ... | attribute |
@@ -29,7 +29,7 @@ public final class VectorLayout {
     public static final int INPUT_DIMENSION = 12;
     public static final int LINKS = 16;
     public static final int QUANTIZATION = 18;
-    public static final int LOADING = 19;
+    private static final int FLAGS = 19;
     public static final int ATTRIBUTES = 20;
     public static final int LAST_ID = 24;
     public static final int NUMBER = 32;
@@ -43,6 +43,8 @@ public final class VectorLayout {
     public static final int VECTOR = 21;
 
     public static final int LAYER_HEADER_BYTES = 8;
+    private static final int LOADING = 1;
+    private static final int LONG_VECTOR = 2;
     private static final int ROOM = 2;
     private static final int FARTHEST = 4;
 
@@ -56,7 +58,21 @@ public final class VectorLayout {
 
     /// {@return whether elements of the set are still coming from a file; until then they must not move}
     public static boolean isLoading(long value) {
-        return Memory.getByte(value + LOADING) != 0;
+        return (Memory.getByte(value + FLAGS) & LOADING) != 0;
+    }
+
+    public static void loading(long value, boolean loading) {
+        int others = Memory.getByte(value + FLAGS) & ~LOADING;
+        Memory.putByte(value + FLAGS, (byte) (others | (loading ? LOADING : 0)));
+    }
+
+    /// {@return whether the set has had a vector of floats that is longer than 1, or has a NaN} Its distances cannot be estimated.
+    public static boolean hasLongVector(long value) {
+        return (Memory.getByte(value + FLAGS) & LONG_VECTOR) != 0;
+    }
+
+    public static void markLongVector(long value) {
+        Memory.putByte(value + FLAGS, (byte) (Memory.getByte(value + FLAGS) | LONG_VECTOR));
     }
 
     /// {@return a number that differs after every change, and after an element has moved}

@@ -37,9 +37,9 @@ record InputVector(float[] components, int reduceTo, int end) {
                             && bytes % Float.BYTES == 0
                             && bytes / Float.BYTES <= VectorSetFormat.DIMENSION_MAX);
             float[] components = new float[bytes / Float.BYTES];
+            long blob = args.address(from + 1);
             for (int i = 0; i < components.length; i++) {
-                components[i] =
-                        Float.intBitsToFloat(Memory.getInt(args.address(from + 1) + 4L * i));
+                components[i] = Float.intBitsToFloat(Memory.getInt(blob + 4L * i));
             }
             return new InputVector(components, 0, from + 2);
         }

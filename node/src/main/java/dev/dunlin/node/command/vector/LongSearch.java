@@ -143,5 +143,6 @@ final class LongSearch implements ClientWait {
             command.advance(search, Long.MAX_VALUE);
         }
         command.write(set, search, reply);
+        set.reuse(search);
     }
 }

@@ -27,11 +27,11 @@ final class SimilarityCommand {
     /// How many elements a filter examines for each requested element.
     private static final int STEPS_PER_RESULT = 100;
 
-    /// The work in one slice, in compared vector components.
-    private static final long SLICE_WORK = 60_000;
+    /// The work in one slice, in compared bytes of vectors.
+    private static final long SLICE_WORK = 600_000;
 
-    /// What an element costs besides its components.
-    private static final int WORK_PER_ELEMENT = 100;
+    /// What an element costs besides its vector.
+    private static final int WORK_PER_ELEMENT = 1000;
 
     private static final RespError NO_ELEMENT = RespError.of("ERR element not found in set");
     private static final RespError BAD_COUNT = RespError.of("ERR invalid COUNT");
@@ -92,7 +92,7 @@ final class SimilarityCommand {
 
     /// {@return how many elements to compare before other clients have their turn; that takes about a tenth of a millisecond}
     static long slice(VectorSetValue set) {
-        return SLICE_WORK / (WORK_PER_ELEMENT + set.dimension());
+        return SLICE_WORK / (WORK_PER_ELEMENT + set.vectorBytes());
     }
 
     /// {@return whether the vector has the form of those in the set, which may have been replaced}

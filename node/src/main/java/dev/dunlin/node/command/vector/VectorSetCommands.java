@@ -197,11 +197,13 @@ public final class VectorSetCommands {
         boolean reduces = set.inputDimension() > 0;
         check(set.quantization() == options.quantization(), OTHER_QUANTIZATION);
         check(set.links() == options.links(), OTHER_LINKS);
-        check(
-                set.dimension() == (reduces ? vector.reduceTo() : dimension),
-                otherDimension(dimension, set));
+        if (set.dimension() != (reduces ? vector.reduceTo() : dimension)) {
+            throw new CommandException(otherDimension(dimension, set));
+        }
         check(reduces || vector.reduceTo() == 0, NOT_REDUCED);
-        check(!reduces || set.inputDimension() == dimension, otherInputDimension(dimension, set));
+        if (reduces && set.inputDimension() != dimension) {
+            throw new CommandException(otherInputDimension(dimension, set));
+        }
     }
 
     private static void vrem(CommandContext ctx, Args args, ReplyWriter reply) {

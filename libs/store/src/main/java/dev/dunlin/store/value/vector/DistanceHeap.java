@@ -5,16 +5,22 @@ import java.util.Arrays;
 
 /// Elements by distance, in a heap: either the nearest is on top, or the farthest.
 ///
-/// An element and its distance are one long, whose order is that of the distance.
+/// An element and its distance are one long, whose order is that of the distance. The distances are estimates, so
+/// [ElementDistances] decides between close ones.
 ///
 /// Thread: one; it keeps its memory between uses.
 final class DistanceHeap {
-    private final boolean farthestFirst;
+    private final ElementDistances distances;
+
+    /// All ones if the farthest is on top: the items are inverted then.
+    private final long turn;
+
     private long[] items = new long[256];
     private int size;
 
-    DistanceHeap(boolean farthestFirst) {
-        this.farthestFirst = farthestFirst;
+    DistanceHeap(ElementDistances distances, boolean farthestFirst) {
+        this.distances = distances;
+        this.turn = farthestFirst ? -1 : 0;
     }
 
     static long item(float distance, int ref) {
@@ -53,7 +59,7 @@ final class DistanceHeap {
         }
         long added = turned(item);
         int at = size++;
-        while (at > 0 && items[(at - 1) / 2] > added) {
+        while (at > 0 && isAbove(added, items[(at - 1) / 2]) != 0) {
             items[at] = items[(at - 1) / 2];
             at = (at - 1) / 2;
         }
@@ -62,36 +68,51 @@ final class DistanceHeap {
 
     /// Removes the item on top; there must be one.
     long remove() {
-        long top = items[0];
-        long last = items[--size];
+        long top = top();
+        sink(items[--size]);
+        return top;
+    }
+
+    /// Replaces the item on top; there must be one.
+    void replaceTop(long item) {
+        sink(turned(item));
+    }
+
+    private void sink(long moved) {
         int at = 0;
         while (2 * at + 1 < size) {
             int child = 2 * at + 1;
-            if (child + 1 < size && items[child + 1] < items[child]) {
-                child++;
+            if (child + 1 < size) {
+                child += isAbove(items[child + 1], items[child]);
             }
-            if (items[child] >= last) {
+            if (isAbove(items[child], moved) == 0) {
                 break;
             }
             items[at] = items[child];
             at = child;
         }
-        items[at] = last;
-        return turned(top);
+        items[at] = moved;
     }
 
-    /// Adds an item, and removes the one on top if there are more than `most` then.
-    void addWithin(long item, int most) {
-        if (size < most) {
-            add(item);
-        } else if (turned(item) > items[0]) {
-            remove();
-            add(item);
+    /// {@return 1 if the left one of two stored items belongs nearer to the top, else 0}
+    private int isAbove(long left, long right) {
+        if (distances.itemsAreClose(turned(left), turned(right))) {
+            return isLess(exact(left), exact(right));
         }
+        return isLess(left, right);
+    }
+
+    private long exact(long stored) {
+        return turned(distances.exactItem(turned(stored)));
+    }
+
+    /// Without a branch, which would be mispredicted half of the time: the sign of half the difference.
+    private static int isLess(long left, long right) {
+        return (int) ((((left ^ right) >> 1) - (~left & right)) >>> 63);
     }
 
     private long turned(long item) {
-        return farthestFirst ? ~item : item;
+        return item ^ turn;
     }
 
     long heapBytes() {

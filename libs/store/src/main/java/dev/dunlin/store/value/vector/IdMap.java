@@ -3,7 +3,7 @@ package dev.dunlin.store.value.vector;
 
 import dev.dunlin.store.offheap.Allocator;
 
-/// References by id, while a graph is put together.
+/// References by id, while a graph is put together; or any other numbers but 0.
 ///
 /// Thread: one.
 final class IdMap {
@@ -14,6 +14,9 @@ final class IdMap {
     private int size;
 
     void clear() {
+        if (size == 0) {
+            return;
+        }
         ids = new long[SLOTS_MIN];
         refs = new int[SLOTS_MIN];
         size = 0;
@@ -37,6 +40,10 @@ final class IdMap {
         refs[slot] = ref;
         size++;
         return true;
+    }
+
+    long heapBytes() {
+        return (long) (Long.BYTES + Integer.BYTES) * ids.length;
     }
 
     private void grow() {

@@ -6,14 +6,24 @@ import dev.dunlin.formats.rdb.VectorSetFormat;
 
 /// Distances from one stored vector to others: 0 for the same direction, 1 for a right angle, 2 for opposite directions.
 ///
-/// Vectors of bytes are copied to the heap first, because only there the JIT turns the loop into vector instructions. That halves
-/// the time for long vectors.
+/// The links of a graph depend on distances, so these must stay the same to the last bit, on every CPU and in every release. The
+/// loops have the form that the JIT vectorizes (ADR 130).
 ///
 /// Thread: one; it keeps its arrays between uses.
 final class VectorDistance {
     /// With fewer components, sums are added up in the order of Redis, so that scores are the same
     /// to the last digit. For more, Redis depends on the CPU.
     private static final int EXACT_MAX = 15;
+
+    /// Shorter vectors bypass the vector loops. They would gain nothing, and the JIT would not
+    /// vectorize a loop that it has seen to be short.
+    private static final int LOOP_DIMENSION_MIN = 96;
+
+    /// 1 in the fixed-point numbers of an estimate.
+    private static final float FIXED_ONE = 0x1p30f;
+
+    /// The square of a vector's length may exceed 1 by what rounding can add.
+    private static final float SQUARE_MAX = 1.01f;
 
     private int quantization;
 
@@ -22,8 +32,14 @@ final class VectorDistance {
 
     private float fromRange;
     private float[] floats = {};
-    private byte[] bytes = {};
-    private byte[] otherBytes = {};
+
+    // Of a vector of bytes: the first to fourth of each four components, and those that are left.
+    private int[] firsts = {};
+    private int[] seconds = {};
+    private int[] thirds = {};
+    private int[] fourths = {};
+    private byte[] rest = {};
+
     private long[] words = {};
 
     /// Says how the vectors are stored.
@@ -36,29 +52,103 @@ final class VectorDistance {
         switch (quantization) {
             case VectorSetFormat.PLAIN -> floats = new float[dimension];
             case VectorSetFormat.BYTES -> {
-                bytes = new byte[dimension];
-                otherBytes = new byte[dimension];
+                firsts = new int[quarter()];
+                seconds = new int[quarter()];
+                thirds = new int[quarter()];
+                fourths = new int[quarter()];
+                rest = new byte[dimension - 4 * quarter()];
             }
             default -> words = new long[(dimension + Long.SIZE - 1) / Long.SIZE];
         }
+    }
+
+    int dimension() {
+        return dimension;
+    }
+
+    /// {@return how often a vector loop runs, each time for four components} The JIT needs to see the upper bound.
+    private int quarter() {
+        return dimension < LOOP_DIMENSION_MIN
+                ? 0
+                : Math.min(dimension, VectorSetFormat.DIMENSION_MAX) >> 2;
     }
 
     /// Chooses the vector from which distances are measured.
     void from(long vector, float range) {
         fromRange = range;
         switch (quantization) {
-            case VectorSetFormat.PLAIN -> {
-                for (int i = 0; i < dimension; i++) {
-                    floats[i] = Float.intBitsToFloat(Memory.getInt(vector + 4L * i));
-                }
-            }
-            case VectorSetFormat.BYTES -> Memory.copyOut(vector, bytes, 0, dimension);
+            case VectorSetFormat.PLAIN -> fromFloats(vector);
+            case VectorSetFormat.BYTES -> fromBytes(vector);
             default -> {
                 for (int i = 0; i < words.length; i++) {
                     words[i] = Memory.getLong(vector + 8L * i);
                 }
             }
         }
+    }
+
+    private void fromFloats(long vector) {
+        float[] into = floats;
+        int most = Math.min(4 * quarter(), VectorSetFormat.DIMENSION_MAX);
+        for (int i = 0; i < most; i++) {
+            into[i] = Memory.getFloat(vector + 4L * i);
+        }
+        for (int i = most; i < dimension; i++) {
+            into[i] = Memory.getFloat(vector + 4L * i);
+        }
+    }
+
+    private void fromBytes(long vector) {
+        int quarter = quarter();
+        for (int i = 0; i < quarter; i++) {
+            int four = Memory.getInt(vector + 4L * i);
+            firsts[i] = four << 24 >> 24;
+            seconds[i] = four << 16 >> 24;
+            thirds[i] = four << 8 >> 24;
+            fourths[i] = four >> 24;
+        }
+        for (int i = 0; i < rest.length; i++) {
+            rest[i] = Memory.getByte(vector + 4L * quarter + i);
+        }
+    }
+
+    /// {@return how far [#estimate] can be from [#to] unless a vector [#isLong]; 0 if there are no estimates for this shape}
+    ///
+    /// The products add up to at most 1.01, whatever their signs, so a rounding of all of them costs about 2^-24. [#product] rounds
+    /// each at most `dimension / 8 + 11` times. The estimate rounds it twice, and cuts 2^-30 off each pair. Both round the
+    /// result.
+    float estimateError() {
+        return quantization == VectorSetFormat.PLAIN && quarter() > 0
+                ? (dimension / 7f + 32) * 0x1p-24f
+                : 0;
+    }
+
+    /// {@return whether a vector of floats is longer than 1, or has a NaN} Only extreme input and damaged files give such a vector.
+    static boolean isLong(long vector, int dimension) {
+        double square = 0;
+        for (int i = 0; i < dimension; i++) {
+            double component = Memory.getFloat(vector + 4L * i);
+            square += component * component;
+        }
+        return square > SQUARE_MAX || Double.isNaN(square);
+    }
+
+    /// {@return about the distance to a vector of floats} The sum is one of integers, which the JIT may add in any order.
+    float estimate(long vector) {
+        float[] from = floats;
+        int half = 2 * quarter();
+        long upper = vector + 4L * half;
+        int sum = 0;
+        for (int i = 0; i < half; i++) {
+            float two =
+                    from[i] * Memory.getFloat(vector + 4L * i)
+                            + from[half + i] * Memory.getFloat(upper + 4L * i);
+            sum += (int) (two * FIXED_ONE);
+        }
+        for (int i = 2 * half; i < dimension; i++) {
+            sum += (int) (product(vector, i) * FIXED_ONE);
+        }
+        return 1 - sum / FIXED_ONE;
     }
 
     float to(long vector, float range) {
@@ -127,16 +217,22 @@ final class VectorDistance {
     }
 
     private float product(long vector, int component) {
-        return floats[component] * Float.intBitsToFloat(Memory.getInt(vector + 4L * component));
+        return floats[component] * Memory.getFloat(vector + 4L * component);
     }
 
     private int byteProduct(long vector) {
-        byte[] of = bytes;
-        byte[] with = otherBytes;
-        Memory.copyOut(vector, with, 0, dimension);
+        int quarter = quarter();
         int sum = 0;
-        for (int i = 0; i < dimension; i++) {
-            sum += of[i] * with[i];
+        for (int i = 0; i < quarter; i++) {
+            int four = Memory.getInt(vector + 4L * i);
+            sum +=
+                    (four << 24 >> 24) * firsts[i]
+                            + (four << 16 >> 24) * seconds[i]
+                            + (four << 8 >> 24) * thirds[i]
+                            + (four >> 24) * fourths[i];
+        }
+        for (int i = 0; i < rest.length; i++) {
+            sum += rest[i] * Memory.getByte(vector + 4L * quarter + i);
         }
         return sum;
     }
@@ -147,5 +243,9 @@ final class VectorDistance {
             sum += Long.bitCount(words[i] ^ Memory.getLong(vector + 8L * i));
         }
         return sum;
+    }
+
+    long heapBytes() {
+        return 4L * floats.length + 16L * firsts.length + rest.length + 8L * words.length;
     }
 }

@@ -51,6 +51,7 @@ final class VectorGraph {
     private final Allocator allocator;
     private final HashIndex index;
     private final VectorSearch search;
+    private final ElementDistances distances;
 
     private Database database;
     private long value;
@@ -62,6 +63,7 @@ final class VectorGraph {
         this.allocator = allocator;
         this.index = index;
         this.search = new VectorSearch(allocator, index);
+        this.distances = search.distances();
         this.database = database;
     }
 
@@ -109,8 +111,8 @@ final class VectorGraph {
     }
 
     float distance(int left, int right) {
-        search.from(left);
-        return search.to(right);
+        distances.from(left);
+        return distances.exact(right);
     }
 
     // Changing
@@ -124,10 +126,10 @@ final class VectorGraph {
         }
         int top = topOf(ref);
         int startTop = topOf(start);
-        search.from(ref);
+        distances.from(ref);
         int at = search.descend(start, startTop, top);
         for (int layer = Math.min(top, startTop); layer >= 0; layer--) {
-            search.from(ref);
+            distances.from(ref);
             search.begin(at, effort, layer, null, Long.MAX_VALUE);
             search.advance(Long.MAX_VALUE);
             at = search.element(0);
@@ -161,21 +163,26 @@ final class VectorGraph {
         long own = layer(ref, layer);
         for (int i = 0; i < search.count() && VectorLayout.count(own) < wanted; i++) {
             int other = search.element(i);
-            float distance = search.distance(i);
-            if (other != ref
-                    && VectorLayout.find(own, other) < 0
-                    && (care != Care.CHOOSY || leadsElsewhere(own, other, distance))
-                    && hasRoom(other, layer, distance, care)) {
-                link(ref, other, layer, distance);
+            if (other == ref || VectorLayout.find(own, other) >= 0) {
+                continue;
+            }
+            // A distance is the same in both directions.
+            float estimate = search.estimate(i);
+            distances.from(other);
+            if (care != Care.CHOOSY || leadsElsewhere(own, ref, estimate)) {
+                float distance = distances.exact(ref, estimate);
+                if (hasRoom(other, layer, distance, care)) {
+                    link(ref, other, layer, distance);
+                }
             }
         }
     }
 
-    /// {@return whether no existing link is nearer to `other` than this element is}
-    private boolean leadsElsewhere(long own, int other, float distance) {
-        search.from(other);
+    /// {@return whether no existing link of an element is nearer than itself to the one that [#distances] measures from}
+    private boolean leadsElsewhere(long own, int ref, float estimate) {
         for (int i = VectorLayout.count(own) - 1; i >= 0; i--) {
-            if (search.to(Memory.getInt(VectorLayout.link(own, i))) < distance) {
+            int linked = Memory.getInt(VectorLayout.link(own, i));
+            if (distances.isNearer(linked, distances.estimate(linked), ref, estimate)) {
                 return false;
             }
         }
@@ -183,6 +190,7 @@ final class VectorGraph {
     }
 
     /// {@return whether an element can get a link of this length, if necessary because it gave up another one}
+    /// [#distances] must measure from it.
     private boolean hasRoom(int ref, int layer, float distance, Care care) {
         long own = layer(ref, layer);
         int count = VectorLayout.count(own);
@@ -201,10 +209,9 @@ final class VectorGraph {
         int given = Allocator.NULL;
         float farthest = 0;
         float farthestGiven = care == Care.CHOOSY ? distance : -1;
-        search.from(ref);
         for (int i = 0; i < count; i++) {
             int linked = Memory.getInt(VectorLayout.link(own, i));
-            float of = search.to(linked);
+            float of = distances.exactFrom(Math.min(farthest, farthestGiven), linked);
             farthest = Math.max(farthest, of);
             if (of > farthestGiven && VectorLayout.count(layer(linked, layer)) > keeps) {
                 farthestGiven = of;
@@ -313,15 +320,19 @@ final class VectorGraph {
         long[] pairs = new long[refs.length * Math.min(refs.length, COMPARED_MAX)];
         int count = 0;
         for (int i = 0; i < refs.length; i++) {
+            distances.from(refs[i]);
             for (int j = i + 1; j < Math.min(refs.length, i + COMPARED_MAX); j++) {
                 if (VectorLayout.find(layer(refs[i], layer), refs[j]) < 0) {
-                    pairs[count++] = DistanceHeap.item(distance(refs[i], refs[j]), i << 16 | j);
+                    pairs[count++] = DistanceHeap.item(distances.estimate(refs[j]), i << 16 | j);
                 }
             }
         }
         Arrays.sort(pairs, 0, count);
         boolean[] linked = new boolean[refs.length];
-        for (int k = 0; k < count; k++) {
+        for (int k = 0, settled = 0; k < count; k++) {
+            if (k == settled) {
+                settled = settle(pairs, k, count, refs, linked);
+            }
             int i = DistanceHeap.ref(pairs[k]) >>> 16;
             int j = DistanceHeap.ref(pairs[k]) & 0xFFFF;
             if (!linked[i] && !linked[j]) {
@@ -336,12 +347,31 @@ final class VectorGraph {
         for (int i = 0; reachable && i < refs.length; i++) {
             int has = VectorLayout.count(layer(refs[i], layer));
             if (!linked[i] && has < room(links, layer) / 2) {
-                search.from(refs[i]);
+                distances.from(refs[i]);
                 int at = search.descend(start, topOf(start), layer);
                 search.begin(at, REPAIR_EFFORT, layer, null, Long.MAX_VALUE);
                 search.advance(Long.MAX_VALUE);
                 connect(refs[i], layer, has + 1);
             }
         }
+    }
+
+    /// Gives the pairs from `from` on their exact distances and order, as long as each estimate is close to the one before.
+    ///
+    /// @param linked which of `refs` have a partner already, so that their pairs do not matter
+    /// @return where those pairs end
+    private int settle(long[] pairs, int from, int count, int[] refs, boolean[] linked) {
+        int end = from + 1;
+        while (end < count && distances.itemsAreClose(pairs[end - 1], pairs[end])) {
+            end++;
+        }
+        for (int k = from; k < end; k++) {
+            int pair = DistanceHeap.ref(pairs[k]);
+            if (distances.isEstimating() && !linked[pair >>> 16] && !linked[pair & 0xFFFF]) {
+                pairs[k] = DistanceHeap.item(distance(refs[pair >>> 16], refs[pair & 0xFFFF]), pair);
+            }
+        }
+        Arrays.sort(pairs, from, end);
+        return end;
     }
 }

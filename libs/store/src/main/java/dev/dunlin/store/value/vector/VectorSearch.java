@@ -4,9 +4,7 @@ package dev.dunlin.store.value.vector;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.store.keyspace.VectorLayout;
 import dev.dunlin.store.offheap.Allocator;
-import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.offheap.HashIndex;
-import java.util.Arrays;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -20,17 +18,21 @@ public final class VectorSearch {
     /// At most this many elements at the same distance are sorted.
     private static final int EQUALS_MAX = 64;
 
-    private final Allocator allocator;
+    private static final int BATCH = 32;
+
     private final HashIndex index;
-    private final VectorDistance measure = new VectorDistance();
-    private final DistanceHeap open = new DistanceHeap(false);
-    private final DistanceHeap found = new DistanceHeap(true);
-    private final IntConsumer compare = this::compare;
+    private final ElementDistances distances;
+    private final DistanceHeap open;
+    private final DistanceHeap found;
+    private final SeenElements seen = new SeenElements();
+    private final IntConsumer collect = this::collect;
 
-    /// Elements that the search has seen, in a table with open addressing.
-    private int[] seen = new int[1024];
+    /// Elements that are to be compared next, their contents and their distances. Their cache misses overlap that way.
+    private final int[] batch = new int[BATCH];
 
-    private int seenCount;
+    private final long[] contents = new long[BATCH];
+    private final float[] estimates = new float[BATCH];
+    private int batchCount;
 
     /// What was found, nearest first.
     private long[] near = new long[256];
@@ -51,8 +53,10 @@ public final class VectorSearch {
     private boolean throughAll;
 
     VectorSearch(Allocator allocator, HashIndex index) {
-        this.allocator = allocator;
         this.index = index;
+        this.distances = new ElementDistances(allocator);
+        this.open = new DistanceHeap(distances, false);
+        this.found = new DistanceHeap(distances, true);
     }
 
     /// Chooses the vector set whose value is at `valueAddress`.
@@ -61,9 +65,7 @@ public final class VectorSearch {
         vectorBytes = VectorLayout.vectorBytes(value);
         number = Memory.getLong(value + VectorLayout.NUMBER);
         changes = VectorLayout.changes(value);
-        measure.shape(
-                Memory.getByte(value + VectorLayout.QUANTIZATION),
-                Memory.getInt(value + VectorLayout.DIMENSION));
+        distances.open(value);
     }
 
     /// {@return whether the value is that of the set that was opened, and unchanged since}
@@ -75,28 +77,13 @@ public final class VectorSearch {
                 && changes == VectorLayout.changes(value);
     }
 
-    private long content(int ref) {
-        return Entry.value(allocator.address(ref));
-    }
-
     private long layer(int ref, int of) {
-        return VectorLayout.layer(content(ref), vectorBytes, of);
+        return VectorLayout.layer(distances.content(ref), vectorBytes, of);
     }
 
-    /// Measures distances from this vector on, which is stored like those of the set.
-    void from(long vector, float range) {
-        measure.from(vector, range);
-    }
-
-    /// Measures distances from this element on.
-    void from(int ref) {
-        long content = content(ref);
-        measure.from(content + VectorLayout.VECTOR, VectorLayout.range(content));
-    }
-
-    float to(int ref) {
-        long content = content(ref);
-        return measure.to(content + VectorLayout.VECTOR, VectorLayout.range(content));
+    /// {@return what says from which vector the search measures}
+    ElementDistances distances() {
+        return distances;
     }
 
     /// {@return how many elements were found}
@@ -111,13 +98,18 @@ public final class VectorSearch {
 
     /// {@return its distance: 0 for the same direction, up to 2 for opposite ones}
     public float distance(int position) {
+        return distances.exact(element(position), estimate(position));
+    }
+
+    /// {@return about its distance; unlike [#distance], also when [#distances] measures from another vector by now}
+    float estimate(int position) {
         return DistanceHeap.distance(near[position]);
     }
 
     /// {@return the nearest element that can be reached in the layers above `to`}
     int descend(int start, int from, int to) {
         int at = start;
-        float nearest = to(at);
+        float nearest = distances.estimate(at);
         for (int of = from; of > to; of--) {
             boolean nearer = true;
             while (nearer) {
@@ -125,8 +117,8 @@ public final class VectorSearch {
                 long links = layer(at, of);
                 for (int i = VectorLayout.count(links) - 1; i >= 0; i--) {
                     int linked = Memory.getInt(VectorLayout.link(links, i));
-                    float distance = to(linked);
-                    if (distance < nearest) {
+                    float distance = distances.estimate(linked);
+                    if (distances.isNearer(linked, distance, at, nearest)) {
                         nearest = distance;
                         at = linked;
                         nearer = true;
@@ -147,7 +139,9 @@ public final class VectorSearch {
         throughAll = false;
         layer = inLayer;
         stepsLeft = stepsMax;
-        see(start);
+        batch[0] = start;
+        batchCount = seen.keepNew(batch, 1);
+        compareBatch();
     }
 
     /// Begins a comparison with all elements.
@@ -160,8 +154,8 @@ public final class VectorSearch {
     private void begin(int most, @Nullable IntPredicate accepts) {
         open.clear();
         found.clear();
-        Arrays.fill(seen, Allocator.NULL);
-        seenCount = 0;
+        seen.clear();
+        batchCount = 0;
         nearCount = 0;
         wanted = most;
         filter = accepts;
@@ -175,8 +169,9 @@ public final class VectorSearch {
         if (throughAll) {
             int root = Memory.getInt(value + VectorLayout.ROOT);
             do {
-                cursor = index.scan(root, cursor, compare);
+                cursor = index.scan(root, cursor, collect);
             } while (cursor != 0 && visits < visitsMax);
+            compareBatch();
             if (cursor != 0) {
                 return false;
             }
@@ -189,73 +184,65 @@ public final class VectorSearch {
                 return false;
             }
             long next = open.remove();
-            if (found.size() >= wanted && next > found.top()) {
+            if (found.size() >= wanted && distances.isBefore(found.top(), next)) {
                 break;
             }
-            long links = layer(DistanceHeap.ref(next), layer);
-            for (int i = VectorLayout.count(links) - 1; i >= 0; i--) {
-                see(Memory.getInt(VectorLayout.link(links, i)));
-            }
+            follow(layer(DistanceHeap.ref(next), layer));
         }
         takeFound();
         return true;
     }
 
-    private void compare(int ref) {
-        visits++;
-        long item = DistanceHeap.item(to(ref), ref);
-        if (found.size() < wanted || item < found.top()) {
-            accept(item, ref);
+    private void collect(int ref) {
+        batch[batchCount++] = ref;
+        if (batchCount == BATCH) {
+            compareBatch();
         }
     }
 
-    private void see(int ref) {
-        if (!isNew(ref)) {
-            return;
-        }
-        visits++;
-        long item = DistanceHeap.item(to(ref), ref);
-        if (found.size() < wanted || item < found.top()) {
-            open.add(item);
-            accept(item, ref);
-        }
-    }
-
-    private void accept(long item, int ref) {
-        IntPredicate accepts = filter;
-        if (accepts == null || accepts.test(ref)) {
-            found.addWithin(item, wanted);
+    /// Compares the elements that a layer links to, last first, unless they have been seen.
+    private void follow(long links) {
+        for (int left = VectorLayout.count(links); left > 0; left -= BATCH) {
+            int count = Math.min(left, BATCH);
+            for (int i = 0; i < count; i++) {
+                batch[i] = Memory.getInt(VectorLayout.link(links, left - 1 - i));
+            }
+            batchCount = seen.keepNew(batch, count);
+            compareBatch();
         }
     }
 
-    /// {@return whether the search sees an element for the first time}
-    private boolean isNew(int ref) {
-        if (2 * seenCount >= seen.length) {
-            int[] before = seen;
-            seen = new int[before.length * 2];
-            for (int old : before) {
-                if (old != Allocator.NULL) {
-                    seen[slot(old)] = old;
-                }
+    private void compareBatch() {
+        int count = batchCount;
+        batchCount = 0;
+        visits += count;
+        for (int i = 0; i < count; i++) {
+            contents[i] = distances.content(batch[i]);
+        }
+        for (int i = 0; i < count; i++) {
+            estimates[i] = distances.estimateAt(contents[i]);
+        }
+        for (int i = 0; i < count; i++) {
+            long item = DistanceHeap.item(estimates[i], batch[i]);
+            if (found.size() < wanted || distances.isBefore(item, found.top())) {
+                accept(item);
             }
         }
-        int slot = slot(ref);
-        if (seen[slot] == ref) {
-            return false;
-        }
-        seen[slot] = ref;
-        seenCount++;
-        return true;
     }
 
-    /// {@return where an element is in the table, or the free slot where it would be}
-    private int slot(int ref) {
-        int mask = seen.length - 1;
-        int slot = ((ref * 0x9E37_79B9) >>> 12) & mask;
-        while (seen[slot] != Allocator.NULL && seen[slot] != ref) {
-            slot = slot + 1 & mask;
+    private void accept(long item) {
+        if (!throughAll) {
+            open.add(item);
         }
-        return slot;
+        IntPredicate accepts = filter;
+        if (accepts != null && !accepts.test(DistanceHeap.ref(item))) {
+            return;
+        }
+        if (found.size() < wanted) {
+            found.add(item);
+        } else {
+            found.replaceTop(item);
+        }
     }
 
     private void takeFound() {
@@ -272,7 +259,7 @@ public final class VectorSearch {
     private void orderEquals() {
         int start = 0;
         for (int i = 1; i < nearCount; i++) {
-            if (distance(i) != distance(start)) {
+            if (!areEqual(i, start)) {
                 start = i;
             }
             long moved = near[i];
@@ -285,16 +272,22 @@ public final class VectorSearch {
         }
     }
 
+    private boolean areEqual(int left, int right) {
+        return distances.areClose(estimate(left), estimate(right))
+                ? distance(left) == distance(right)
+                : estimate(left) == estimate(right);
+    }
+
     private long id(long item) {
-        return Memory.getLong(content(DistanceHeap.ref(item)) + VectorLayout.ID);
+        return Memory.getLong(distances.content(DistanceHeap.ref(item)) + VectorLayout.ID);
     }
 
     /// {@return about what the search takes of the Java heap so far}
     public long heapBytes() {
-        return (long) Integer.BYTES * seen.length
+        return seen.heapBytes()
                 + (long) Long.BYTES * near.length
                 + open.heapBytes()
                 + found.heapBytes()
-                + 2L * vectorBytes;
+                + distances.heapBytes();
     }
 }

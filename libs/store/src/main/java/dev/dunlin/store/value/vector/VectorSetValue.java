@@ -2,6 +2,7 @@
 package dev.dunlin.store.value.vector;
 
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.rdb.VectorSetFormat;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.keyspace.VectorLayout;
@@ -244,7 +245,7 @@ public final class VectorSetValue extends OpenValue<VectorSetValue> {
         made.open(value());
         int scratch = allocator.allocate(vectorBytes());
         VectorMath.normalize(vector);
-        made.from(
+        made.distances().from(
                 allocator.address(scratch),
                 VectorMath.store(vector, quantization(), allocator.address(scratch)));
         allocator.free(scratch);
@@ -268,6 +269,11 @@ public final class VectorSetValue extends OpenValue<VectorSetValue> {
     /// Lets the last search continue while others begin.
     public void keep() {
         search = new VectorSearch(allocator, index);
+    }
+
+    /// Takes back a search that was kept and has ended, so that the next one need not grow its tables again.
+    public void reuse(VectorSearch ended) {
+        search = ended;
     }
 
     /// {@return whether a search that was begun in this set may continue, because nothing has changed since}
@@ -343,6 +349,10 @@ public final class VectorSetValue extends OpenValue<VectorSetValue> {
 
     /// Adds an allocated element, whose name must not be there yet, to the table.
     void attach(int element) {
+        if (quantization() == VectorSetFormat.PLAIN
+                && VectorDistance.isLong(vectorAddress(element), dimension())) {
+            VectorLayout.markLongVector(value());
+        }
         countAttributes(attributeBytes(element) > 0 ? 1 : 0);
         index.insert(root(), element, index.hash(nameAddress(element), nameBytes(element)));
     }
@@ -426,7 +436,7 @@ public final class VectorSetValue extends OpenValue<VectorSetValue> {
 
     /// Marks the open set as being built by a [VectorSetBuilder], or as complete.
     void loading(boolean loading) {
-        Memory.putByte(value() + VectorLayout.LOADING, (byte) (loading ? 1 : 0));
+        VectorLayout.loading(value(), loading);
     }
 
     /// Makes `links` work on the open set.
