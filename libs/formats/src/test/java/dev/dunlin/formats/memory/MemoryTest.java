@@ -21,6 +21,14 @@ class MemoryTest {
     }
 
     @ParameterizedTest
+    @ValueSource(floats = {-0.0f, Float.MIN_VALUE, -1.5f, Float.POSITIVE_INFINITY})
+    void givenAnUnalignedFloat_whenRead_thenItHasTheSameBits(float number) {
+        int bits = Float.floatToRawIntBits(number);
+        Memory.putInt(region.address() + 3, bits);
+        assertThat(Float.floatToRawIntBits(Memory.getFloat(region.address() + 3))).isEqualTo(bits);
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {-50, -17, -16, -9, -8, -7, -4, -2, -1, 0, 1, 2, 3, 7, 8, 9, 15, 17, 51})
     void givenAnyLength_whenCopied_thenTheTargetHoldsItAndNothingElseHasChanged(int distance) {
         for (int length = 0; length <= LONGEST; length++) {

@@ -28,10 +28,10 @@ final class SimilarityCommand {
     private static final int STEPS_PER_RESULT = 100;
 
     /// The work in one slice, in compared bytes of vectors.
-    private static final long SLICE_WORK = 600_000;
+    private static final long SLICE_WORK = 1_200_000;
 
     /// What an element costs besides its vector.
-    private static final int WORK_PER_ELEMENT = 1000;
+    private static final int WORK_PER_ELEMENT = 2000;
 
     private static final RespError NO_ELEMENT = RespError.of("ERR element not found in set");
     private static final RespError BAD_COUNT = RespError.of("ERR invalid COUNT");

@@ -21,15 +21,12 @@ final class DenseMaximum {
     /// The highest bit of each of ten registers that begin at bit 0.
     private static final long TEN_TOPS = 0x0820_8208_2082_0820L;
 
-    /// The same for four split registers, each in the two bytes that it touches.
-    private static final long SPLIT_TOPS = 0x0800_0200_0800_0200L;
-
     /// For each word, the highest bits of the registers that lie within it.
     private static final long[] TOPS = tops();
 
     private final long[] words = new long[WORDS];
-    private final long[] split = new long[WORDS / 6];
-    private final long[] addedSplit = new long[WORDS / 6];
+    private final int[] split = new int[WORDS / 3 * 2];
+    private final int[] addedSplit = new int[split.length];
 
     private static long[] tops() {
         long[] tops = new long[WORDS];
@@ -49,7 +46,7 @@ final class DenseMaximum {
         raiseWords(words, registers);
         collectSplit(addedSplit, registers);
         for (int i = 0; i < split.length; i++) {
-            split[i] = max(split[i], addedSplit[i], SPLIT_TOPS);
+            split[i] = Math.max(split[i], addedSplit[i]);
         }
     }
 
@@ -70,28 +67,23 @@ final class DenseMaximum {
         return old ^ (different & ((higher << 1) - (higher >>> 5)));
     }
 
-    private static void collectSplit(long[] into, long registers) {
-        for (int i = 0; i < WORDS / 6; i++) {
-            long at = registers + 48L * i;
-            into[i] =
-                    (twoBytes(at + 7) | twoBytes(at + 15) << 16)
-                            | (twoBytes(at + 31) << 32 | twoBytes(at + 39) << 48);
+    /// Each register stays at its place in the two bytes that it touches.
+    private static void collectSplit(int[] into, long registers) {
+        for (int i = 0; i < WORDS / 3; i++) {
+            into[2 * i] = Memory.getShort(registers + 24L * i + 7) & 0x3F << 4;
+            into[2 * i + 1] = Memory.getShort(registers + 24L * i + 15) & 0x3F << 6;
         }
-    }
-
-    private static long twoBytes(long address) {
-        return Memory.getShort(address) & 0xFFFFL;
     }
 
     /// Writes all registers.
     void write(long registers) {
         for (int i = 0; i < WORDS / 3; i++) {
-            long two = split[i >>> 1] >>> (32 * (i & 1));
-            long first = two >>> 4 & 0x3F;
-            long second = two >>> 22 & 0x3F;
+            long first = (long) split[2 * i] >>> 4;
+            long second = (long) split[2 * i + 1] >>> 6;
             long at = registers + 24L * i;
             Memory.putLong(at, (words[3 * i] & -1L >>> 4) | first << 60);
-            Memory.putLong(at + 8, first >>> 4 | (words[3 * i + 1] & -1L >>> 4 << 2) | second << 62);
+            Memory.putLong(
+                    at + 8, first >>> 4 | (words[3 * i + 1] & -1L >>> 4 << 2) | second << 62);
             Memory.putLong(at + 16, second >>> 2 | (words[3 * i + 2] & -1L << 4));
         }
     }

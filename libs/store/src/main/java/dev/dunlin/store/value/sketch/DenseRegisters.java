@@ -59,7 +59,7 @@ final class DenseRegisters {
     /// {@return the first register from `from` on that is not zero, or [HyperLogLog#REGISTERS]}
     static int nextUsed(long registers, int from) {
         for (int at = from; at < HyperLogLog.REGISTERS; at = (at | 7) + 1) {
-            long rest = eightAt(registers + (at >>> 3) * 6L) >>> (at & 7) * 6;
+            long rest = eightAt(registers + (at >>> 3) * 6L) >>> ((at & 7) * 6);
             if (rest != 0) {
                 return at + Long.numberOfTrailingZeros(rest) / 6;
             }

@@ -275,7 +275,8 @@ public final class HyperLogLog {
         sparse.rewind();
         int i = DenseRegisters.nextUsed(registers, 0);
         // A last run that is cut off can be read, but not split.
-        while (i < REGISTERS && raiseSparse(i, DenseRegisters.get(registers, i), sparseBytesMax) >= 0) {
+        while (i < REGISTERS
+                && raiseSparse(i, DenseRegisters.get(registers, i), sparseBytesMax) >= 0) {
             i = DenseRegisters.nextUsed(registers, i + 1);
         }
         return i == REGISTERS;

@@ -85,7 +85,10 @@ public final class HyperLogLogSelfTest {
             if (i == checkpoint) {
                 checkpoint *= 10;
                 long estimate = DenseRegisters.estimate(dense);
-                if (stillSparse && estimate != CardinalityEstimate.ofWeights(SparseRegisters.weights(runs, runsBytes))) {
+                if (stillSparse
+                        && estimate
+                                != CardinalityEstimate.ofWeights(
+                                        SparseRegisters.weights(runs, runsBytes))) {
                     return "TESTFAILED dense/sparse disagree";
                 }
                 double errorMax = i == 10 ? 1 : Math.ceil(ERROR * ERRORS_MAX * i);

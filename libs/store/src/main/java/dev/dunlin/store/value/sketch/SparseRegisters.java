@@ -233,8 +233,9 @@ final class SparseRegisters {
             long firsts = seconds >>> 8;
             long values = runs >>> 7 & EACH_BYTE & ~seconds;
             long low = runs & ~(values * 0xFC | firsts * 0xFF);
-            long lowSum = ((low & EVEN_BYTES) + (low >>> 8 & EVEN_BYTES)) * 0x1_0001_0001_0001L >>> 48;
-            long highSum = (runs & firsts * 0x3F) * EACH_BYTE >>> 56;
+            long lowPairs = (low & EVEN_BYTES) + (low >>> 8 & EVEN_BYTES);
+            long lowSum = (lowPairs * 0x1_0001_0001_0001L) >>> 48;
+            long highSum = ((runs & firsts * 0x3F) * EACH_BYTE) >>> 56;
             int end = start + (int) ((highSum << 8) + lowSum) + length - Long.bitCount(seconds);
             if (register < end) {
                 return;

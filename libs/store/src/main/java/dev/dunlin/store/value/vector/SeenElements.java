@@ -58,7 +58,7 @@ final class SeenElements {
     /// {@return where an element is, or the free slot where it would be}
     private int slot(int ref) {
         int mask = slots.length - 1;
-        int slot = (int) (ref * 0x9E37_79B9_7F4A_7C15L >>> 32) & mask;
+        int slot = (int) ((ref * 0x9E37_79B9_7F4A_7C15L) >>> 32) & mask;
         // One test for both cases, for the same reason.
         while ((long) slots[slot] * (slots[slot] ^ ref) != 0) {
             slot = slot + 1 & mask;

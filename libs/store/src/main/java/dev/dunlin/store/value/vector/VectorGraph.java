@@ -368,7 +368,8 @@ final class VectorGraph {
         for (int k = from; k < end; k++) {
             int pair = DistanceHeap.ref(pairs[k]);
             if (distances.isEstimating() && !linked[pair >>> 16] && !linked[pair & 0xFFFF]) {
-                pairs[k] = DistanceHeap.item(distance(refs[pair >>> 16], refs[pair & 0xFFFF]), pair);
+                pairs[k] =
+                        DistanceHeap.item(distance(refs[pair >>> 16], refs[pair & 0xFFFF]), pair);
             }
         }
         Arrays.sort(pairs, from, end);

@@ -245,9 +245,10 @@ public final class VectorSetValue extends OpenValue<VectorSetValue> {
         made.open(value());
         int scratch = allocator.allocate(vectorBytes());
         VectorMath.normalize(vector);
-        made.distances().from(
-                allocator.address(scratch),
-                VectorMath.store(vector, quantization(), allocator.address(scratch)));
+        made.distances()
+                .from(
+                        allocator.address(scratch),
+                        VectorMath.store(vector, quantization(), allocator.address(scratch)));
         allocator.free(scratch);
         int size = size();
         int wanted = (int) Math.min(Math.min(effort, size) + MORE_CANDIDATES, size);

@@ -107,22 +107,22 @@ class BitmapTest {
                     int[] lengths = new int[count];
                     int longest = 0;
                     for (int i = 0; i < count; i++) {
-                        sources[i] = random.nextInt(10) == 0 ? someBlocks(random) : someBytes(random);
+                        sources[i] =
+                                random.nextInt(10) == 0 ? someBlocks(random) : someBytes(random);
                         blobs[i] = NativeBlob.of(sources[i]);
                         addresses[i] = blobs[i].address();
                         lengths[i] = sources[i].length;
                         longest = Math.max(longest, lengths[i]);
                     }
+                    byte[] expected = combined(operation, sources, longest);
                     try (var target = new NativeBlob(longest)) {
                         operation.run(addresses, lengths, count, target.address(), longest);
-                        assertThat(target.content())
-                                .isEqualTo(combined(operation, sources, longest));
+                        assertThat(target.content()).isEqualTo(expected);
                     }
                     for (NativeBlob source : blobs) {
                         if (source.bytes() == longest) {
                             operation.run(addresses, lengths, count, source.address(), longest);
-                            assertThat(source.content())
-                                    .isEqualTo(combined(operation, sources, longest));
+                            assertThat(source.content()).isEqualTo(expected);
                             break;
                         }
                     }
