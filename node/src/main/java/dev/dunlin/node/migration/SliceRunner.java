@@ -220,13 +220,10 @@ final class SliceRunner {
                                 : Entry.valueBytes(context.entry(ref)));
         Keyspace keyspace = context.keyspace();
         long limit = settings.get(Directives.MAX_MEMORY);
-        long after = keyspace.usedBytes() + growth;
+        long regionBytes = keyspace.regionBytes() - keyspace.regionBytes() / RESERVED_PART;
+        long roomBytes = limit == 0 ? regionBytes : Math.min(limit, regionBytes);
         CommandException.check(
-                growth <= 0
-                        || ((limit == 0 || after <= limit)
-                                && after
-                                        <= keyspace.regionBytes()
-                                                - keyspace.regionBytes() / RESERVED_PART),
+                growth <= 0 || keyspace.releaseSpareUntil(() -> keyspace.usedBytes() + growth <= roomBytes),
                 RespError.OOM);
         callAsPrimary();
     }

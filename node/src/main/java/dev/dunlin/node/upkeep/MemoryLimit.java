@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// If `maxmemory` is missing or does not fit the memory limit of the process, the same happens when that memory really runs out.
 ///
-/// Deleted data that still takes memory is freed first, so that no key is evicted for memory that becomes free anyway. The copies
+/// The spare room of values that have grown, and deleted data that still takes memory, are freed first, so that no key is evicted for memory that becomes free anyway. The copies
 /// of a slot migration go next: their owner still has these keys, so the migration fails and nothing is lost.
 ///
 /// Thread: owned by the node's loop.
@@ -90,6 +90,7 @@ public final class MemoryLimit {
     private final Runnable endOfTurn;
     private final Victims victims;
     private final CeilingRules ceiling = new CeilingRules();
+    private final BooleanSupplier fits = () -> !isOver();
 
     /// Data may not take more, whatever `maxmemory` says.
     private final long dataBytesMax;
@@ -202,7 +203,9 @@ public final class MemoryLimit {
             ceiling.reset();
             ceilingBytes = Long.MAX_VALUE;
         } else {
-            ceilingBytes = memory.dataCeilingBytes(ceiling, dataBytes(), settings.nodesInProcess());
+            // Spare room is not resident until it is written.
+            long writtenBytes = dataBytes() - keyspace.allocator().spareBytes();
+            ceilingBytes = memory.dataCeilingBytes(ceiling, writtenBytes, settings.nodesInProcess());
         }
         stats.dataCeilingBytes = ceilingBytes;
     }
@@ -252,18 +255,19 @@ public final class MemoryLimit {
                 log.active()
                         ? Math.min(log.memoryBytes() + payloadBytes, log.backlogBytes())
                         : logBytes;
-        return hasRoomInProcess()
-                && (limitBytes == 0
-                        || usedBytes() - logBytes + logBytesAfter
-                                <= limitBytes - limitBytes / MIGRATION_MARGIN_PART);
+        return hasRoom(logBytesAfter - logBytes + limitBytes / MIGRATION_MARGIN_PART);
     }
 
     /// {@return whether a standby may apply more writes} It cannot evict, and its source may be at the same limit. So it needs some room above
     /// `maxmemory`, or it would never get the deletions that make room.
     public boolean hasRoomForStandby() {
-        return hasRoomInProcess()
-                && (limitBytes == 0
-                        || usedBytes() <= limitBytes + limitBytes / STANDBY_MARGIN_PART);
+        return hasRoom(-limitBytes / STANDBY_MARGIN_PART);
+    }
+
+    /// @param freeBytes how much of `maxmemory` must be free; if negative, by how much it may be exceeded
+    private boolean hasRoom(long freeBytes) {
+        return keyspace.releaseSpareUntil(
+                () -> hasRoomInProcess() && (limitBytes == 0 || usedBytes() + freeBytes <= limitBytes));
     }
 
     private boolean hasRoomInProcess() {
@@ -288,7 +292,7 @@ public final class MemoryLimit {
     ///
     /// @return false when too much is in use and no key can be evicted
     public boolean makeRoom() {
-        if (!isOver()) {
+        if (keyspace.releaseSpareUntil(fits)) {
             if (stats.evictionExceededSinceNs != 0) {
                 stats.evictionSettled(System.nanoTime());
             }

@@ -68,6 +68,25 @@ class EvictionTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"noeviction", "allkeys-lru"})
+    void givenSpareRoom_whenOtherKeysNeedIt_thenNothingIsRefusedOrEvicted(String name)
+            throws IOException {
+        policy(name);
+        // The second string lies behind the first, which has to move.
+        ours.call("SETRANGE", "a", "" + 16 * MEGABYTE, "x");
+        ours.call("SETRANGE", "b", "" + MEGABYTE, "x");
+        ours.call("SETRANGE", "a", "" + 17 * MEGABYTE, "y");
+        assertThat(ours.call("MEMORY", "USAGE", "a").integer()).isGreaterThan(20 * MEGABYTE);
+        limit(ours, MEGABYTE / 4);
+
+        fill(ours, "k", 0, 2000, 1000);
+
+        assertThat(ours.call("DBSIZE").integer()).isEqualTo(2002);
+        assertThat(ours.call("MEMORY", "USAGE", "a").integer()).isLessThan(18 * MEGABYTE);
+        assertThat(ours.call("GETRANGE", "a", "-1", "-1").text()).isEqualTo("\"y\"");
+    }
+
     @Test
     void givenNoEviction_whenMemoryIsFull_thenTheSameCommandsAreRefusedAsByRedis()
             throws Exception {

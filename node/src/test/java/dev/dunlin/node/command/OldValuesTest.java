@@ -140,6 +140,8 @@ class OldValuesTest {
                     """
                     SETRANGE v 9000000 x           | SETBIT v 70000000 1; SETRANGE v 6553599 ab; BITFIELD v SET i64 26214337 -1
                     SETRANGE v 9000000 x           | APPEND v y; SETRANGE v 12000000 z; EXPIRE v 99; RENAME v w; SETRANGE w 9000000 z; DEL w
+                    SETRANGE v 9000000 x           | EXPIRE v 99; RENAME v longer; PERSIST longer; SETBIT longer 70000000 1; MOVE longer 1
+                    SETRANGE v 9000000 x; SETRANGE v 9100000 y; SETRANGE v 9200000 z | SETRANGE v 9300000 a; DEL v
                     SETRANGE v 9000000 x           | SET v short
                     SETRANGE v 9000000 x           | SETBIT v 70000000 1; FLUSHDB
                     BF.RESERVE v 0.1 15000000      | BF.ADD v a; BF.ADD v b

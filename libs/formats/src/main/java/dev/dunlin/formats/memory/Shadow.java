@@ -42,6 +42,8 @@ public final class Shadow implements AutoCloseable {
     private long lazyReached;
     private long lazyEnd;
 
+    private long checkedBytes;
+
     /// Starts to check a region, which has no blocks yet. Close this before the region.
     public Shadow(long base, long bytes) {
         Invariant.check(ON, "checked memory needs the JVM option -D" + PROPERTY + "=true");
@@ -53,6 +55,11 @@ public final class Shadow implements AutoCloseable {
         states.preferHugePages(states.address(), bytes, false);
         this.toState = states.address() - base;
         ShadowTable.add(this, base, bytes);
+    }
+
+    /// {@return how many bytes have been read or copied so far} Tests count work with it.
+    public long checkedBytes() {
+        return checkedBytes;
     }
 
     /// Makes a range a block whose bytes are unwritten.
@@ -131,6 +138,7 @@ public final class Shadow implements AutoCloseable {
     }
 
     private void require(long address, long count, byte state, String access) {
+        checkedBytes += count;
         if (allHave(address, count, state)) {
             return;
         }

@@ -38,6 +38,7 @@ public final class Database {
     private final Keyspace keyspace;
     private final HashIndex index;
     private final Allocator allocator;
+    private final EntryBlocks blocks;
 
     /// Root of each slot's table, or [Allocator#NULL] while the slot has never had a key.
     private int[] roots;
@@ -57,6 +58,7 @@ public final class Database {
         this.keyspace = keyspace;
         this.index = keyspace.index();
         this.allocator = index.allocator();
+        this.blocks = new EntryBlocks(allocator);
         this.roots = new int[slots];
         this.expiring = new RefList(allocator);
         this.timed = new TimedHashes(allocator);
@@ -122,10 +124,9 @@ public final class Database {
             int valueBytes,
             long expireAtMs) {
         boolean expires = expireAtMs != NO_EXPIRY;
-        int ref = allocator.allocate(Entry.bytes(keyBytes, valueBytes, expires));
+        int ref = blocks.allocate(kind, keyBytes, valueBytes, expires, keyspace.access().fresh());
         keyspace.countChange(this);
         long entry = allocator.address(ref);
-        Entry.initialize(entry, kind, keyBytes, valueBytes, expires, keyspace.access().fresh());
         if (keyspace.currentMark()) {
             Entry.mark(entry, true);
         }
@@ -150,9 +151,14 @@ public final class Database {
 
     /// Takes over an entry of [Keyspace#drafts] without copying it. Its key must not be there yet.
     public void adopt(int slot, int ref, long hash) {
+        keyspace.drafts().unlink(0, ref, hash);
+        relink(slot, ref, hash);
+    }
+
+    /// Adds an entry that has been through [#unlink].
+    private void relink(int slot, int ref, long hash) {
         long entry = allocator.address(ref);
         keyspace.countChange(this);
-        keyspace.drafts().unlink(0, ref, hash);
         link(slot, ref, hash);
         if (Entry.expires(entry)) {
             Entry.expiryPosition(entry, expiring.add(ref));
@@ -180,65 +186,57 @@ public final class Database {
             observer(ref).replaced();
         }
         keyspace.beforeChange(number, ref, 0, 0);
-        int resized = resize(slot, ref, hash, valueBytes);
-        if (resized == ref) {
-            beforeChange(ref);
-        } else {
-            keyspace.dropEntry(ref);
-        }
-        return resized;
-    }
-
-    /// Same as [#resizeValue], for a caller that reports with [#beforeChange(int, int, int)] which of the kept bytes it overwrites, and
-    /// those of a string with [ValueObserver#bytesChanged] too.
-    public int resizeForPatch(int slot, int ref, long hash, int valueBytes) {
-        keyspace.beforeChange(
-                number,
-                ref,
-                valueBytes,
-                Math.max(0, Entry.valueBytes(allocator.address(ref)) - valueBytes));
-        int resized = resize(slot, ref, hash, valueBytes);
-        if (resized != ref) {
-            keyspace.moved(ref, resized);
-        }
-        return resized;
-    }
-
-    /// {@return the resized entry} If that is another block, the caller frees the old one.
-    private int resize(int slot, int ref, long hash, int valueBytes) {
         long entry = allocator.address(ref);
-        int oldBytes = Entry.valueBytes(entry);
-        if (oldBytes == valueBytes) {
-            return ref;
-        }
-        boolean expires = Entry.expires(entry);
-        int keyBytes = Entry.keyBytes(entry);
-        long bytes = Entry.bytes(keyBytes, valueBytes, expires);
-        if (Entry.sameForm(entry, valueBytes)
-                && allocator.capacity(ref) == allocator.capacityFor(bytes)) {
-            keyspace.countChange(this);
+        if (blocks.fitExactly(ref, valueBytes)) {
+            beforeChange(ref);
             Entry.valueBytes(entry, valueBytes);
             return ref;
         }
         // A block may be refused as too long, and then nothing has changed.
-        int moved = allocator.allocate(bytes);
+        int moved = blocks.allocateLike(entry, valueBytes, Entry.expires(entry));
+        transfer(slot, ref, hash, moved);
+        keyspace.dropEntry(ref);
+        return moved;
+    }
+
+    /// Same as [#resizeValue], for a caller that reports with [#beforeChange(int, int, int)] which of the kept bytes it overwrites, and
+    /// those of a string with [ValueObserver#bytesChanged] too. Growing a value this way takes amortized constant time for each byte.
+    public int resizeForPatch(int slot, int ref, long hash, int valueBytes) {
+        long entry = allocator.address(ref);
+        int oldBytes = Entry.valueBytes(entry);
+        keyspace.beforeChange(number, ref, valueBytes, Math.max(0, oldBytes - valueBytes));
+        if (oldBytes == valueBytes) {
+            return ref;
+        }
+        if (blocks.fitPatch(ref, valueBytes)) {
+            keyspace.countChange(this);
+            Entry.valueBytes(entry, valueBytes);
+            return ref;
+        }
+        int moved = blocks.allocateForPatch(entry, valueBytes);
+        transfer(slot, ref, hash, moved);
+        keyspace.moved(ref, moved);
+        return moved;
+    }
+
+    /// Puts a new entry, which has only its header, in the place of another. It gets what both have room for. The caller frees the old one.
+    private void transfer(int slot, int ref, long hash, int moved) {
         keyspace.countChange(this);
+        long entry = allocator.address(ref);
         long target = allocator.address(moved);
-        Entry.initialize(
-                target, Entry.kind(entry), keyBytes, valueBytes, expires, Entry.access(entry));
         Entry.mark(target, Entry.mark(entry));
+        Memory.copy(Entry.key(entry), Entry.key(target), Entry.keyBytes(entry));
         Memory.copy(
-                Entry.key(entry),
-                Entry.key(target),
-                (long) keyBytes + Math.min(oldBytes, valueBytes));
-        if (expires) {
+                Entry.value(entry),
+                Entry.value(target),
+                Math.min(Entry.valueBytes(entry), Entry.valueBytes(target)));
+        if (Entry.expires(entry) && Entry.expires(target)) {
             copyExpiry(entry, target, moved);
         }
         index.replace(roots[slot], ref, hash, moved);
         if (TimedHash.is(Entry.kind(target))) {
             timed.moved(moved);
         }
-        return moved;
     }
 
     /// Sets or, with [#NO_EXPIRY], removes the entry's expiry.
@@ -256,23 +254,23 @@ public final class Database {
         }
         beforeExpiryChange(ref);
         int keyBytes = Entry.keyBytes(entry);
-        int valueBytes = Entry.valueBytes(entry);
-        int moved = allocator.allocate(Entry.bytes(keyBytes, valueBytes, expires));
-        long target = allocator.address(moved);
-        Entry.initialize(
-                target, Entry.kind(entry), keyBytes, valueBytes, expires, Entry.access(entry));
-        Entry.mark(target, Entry.mark(entry));
-        Memory.copy(Entry.key(entry), Entry.key(target), (long) keyBytes + valueBytes);
-        if (expires) {
-            Entry.expireAtMs(target, expireAtMs);
-            Entry.expiryPosition(target, expiring.add(moved));
-        } else {
+        int moved =
+                blocks.fitsHead(entry, keyBytes, expires)
+                        ? ref
+                        : blocks.allocateLike(entry, Entry.valueBytes(entry), expires);
+        if (!expires) {
             removeFromExpiring(entry);
         }
-        index.replace(roots[slot], ref, hash, moved);
-        keyspace.moved(ref, moved);
-        if (TimedHash.is(Entry.kind(target))) {
-            timed.moved(moved);
+        if (moved == ref) {
+            Entry.replaceHead(entry, Entry.key(entry), keyBytes, expires);
+        } else {
+            transfer(slot, ref, hash, moved);
+            keyspace.moved(ref, moved);
+        }
+        if (expires) {
+            long target = allocator.address(moved);
+            Entry.expireAtMs(target, expireAtMs);
+            Entry.expiryPosition(target, expiring.add(moved));
         }
         return moved;
     }
@@ -293,6 +291,12 @@ public final class Database {
         observer(ref).replaced();
         beforeEntryChange(ref);
         long entry = allocator.address(ref);
+        if (blocks.fitsHead(entry, keyBytes, Entry.expires(entry))) {
+            unlink(slot, ref, hash);
+            Entry.replaceHead(entry, key, keyBytes, Entry.expires(entry));
+            target.relink(targetSlot, ref, targetHash);
+            return ref;
+        }
         int moved =
                 target.insert(
                         targetSlot,
@@ -305,13 +309,8 @@ public final class Database {
         long movedEntry = allocator.address(moved);
         Entry.access(movedEntry, Entry.access(entry));
         Memory.copy(Entry.value(entry), Entry.value(movedEntry), Entry.valueBytes(entry));
-        index.remove(roots[slot], ref, hash);
-        size--;
-        if (Entry.expires(entry)) {
-            removeFromExpiring(entry);
-        }
+        unlink(slot, ref, hash);
         if (TimedHash.is(Entry.kind(entry))) {
-            timed.remove(ref);
             target.timed.add(moved, TimedHash.dueMs(entry));
         }
         keyspace.moved(ref, moved);

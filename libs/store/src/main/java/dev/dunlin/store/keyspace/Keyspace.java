@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.store.keyspace;
 
+import java.util.function.BooleanSupplier;
 import dev.dunlin.base.Invariant;
 import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.formats.memory.Memory;
@@ -192,6 +193,20 @@ public final class Keyspace implements AutoCloseable {
     /// {@return bytes of native memory that data takes}
     public long usedBytes() {
         return allocator.usedBytes();
+    }
+
+    /// Frees the spare room of values that have grown, until a check of [#usedBytes] passes. Whatever refuses a write or evicts a key
+    /// must ask this way.
+    ///
+    /// @return whether the check passes
+    public boolean releaseSpareUntil(BooleanSupplier fits) {
+        while (!fits.getAsBoolean()) {
+            if (allocator.spareBytes() == 0) {
+                return false;
+            }
+            allocator.releaseOldestSpare();
+        }
+        return true;
     }
 
     /// {@return how many bytes all data can take at most}
@@ -406,6 +421,7 @@ public final class Keyspace implements AutoCloseable {
         if (hook == null || !hook.keepsEntry(ref)) {
             allocator.free(ref);
         } else {
+            allocator.releaseSpare(ref);
             keptEntryBytes += allocator.capacity(ref);
         }
     }

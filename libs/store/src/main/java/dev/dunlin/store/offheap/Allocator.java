@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.store.offheap;
 
+import java.util.SequencedMap;
+import java.util.LinkedHashMap;
 import dev.dunlin.formats.memory.Memory;
 import java.util.function.LongConsumer;
 
@@ -17,7 +19,17 @@ public abstract class Allocator implements AutoCloseable {
     /// Bytes per unit of a reference, and the alignment of every block.
     public static final int GRANULE_BYTES = 8;
 
+    /// Only longer blocks can be resized in place, or have spare room.
+    public static final int RESIZABLE_BYTES_MIN = 8192;
+
+    static final long BLOCK_BYTES_MAX = Integer.MAX_VALUE;
+
     private final long base;
+
+    /// The bytes at the end of a block that its owner does not need yet. The block that has not grown for longest comes first.
+    private final SequencedMap<Integer, Long> spare = new LinkedHashMap<>();
+
+    private long spareBytes;
 
     protected Allocator(long base) {
         this.base = base;
@@ -63,6 +75,73 @@ public abstract class Allocator implements AutoCloseable {
     /// {@return how many blocks are live} Takes time in proportion to the number of slabs.
     public abstract long countBlocks();
 
+    // Growing: a long block takes the free pages behind it, or spare room that it got in advance.
+
+    /// Same as [#allocate], with spare room into which the block can be [#resize]d. That room counts as used, but the owner must not
+    /// touch it, because it can be taken back at any time.
+    ///
+    /// @param bytes more than [#RESIZABLE_BYTES_MIN]
+    /// @param wantedBytes the size with the spare room
+    public final int allocateWithSpare(long bytes, long wantedBytes) {
+        int ref;
+        try {
+            ref = allocate(Math.max(bytes, Math.min(wantedBytes, BLOCK_BYTES_MAX)));
+        } catch (RegionFull _) {
+            return allocate(bytes);
+        }
+        setSpare(ref, capacity(ref) - capacityFor(bytes));
+        return ref;
+    }
+
+    /// Changes the size of a block without moving it. A block that shrinks loses its spare room.
+    ///
+    /// @param bytes more than [#RESIZABLE_BYTES_MIN], as the block has now
+    /// @return false if there is no room behind the block; nothing has changed then
+    public final boolean resize(int ref, long bytes) {
+        long left = capacity(ref) - capacityFor(bytes);
+        if (left >= 0 && left <= spare.getOrDefault(ref, 0L)) {
+            setSpare(ref, left);
+            return true;
+        }
+        if (bytes > BLOCK_BYTES_MAX || !changeCapacity(ref, capacityFor(bytes))) {
+            return false;
+        }
+        setSpare(ref, 0);
+        return true;
+    }
+
+    /// {@return whether the block has this other capacity now} A smaller one always works.
+    abstract boolean changeCapacity(int ref, long capacity);
+
+    /// {@return how many of [#usedBytes] are spare room}
+    public final long spareBytes() {
+        return spareBytes;
+    }
+
+    /// Frees the spare room of a block, if it has any.
+    public final void releaseSpare(int ref) {
+        long bytes = setSpare(ref, 0);
+        if (bytes > 0) {
+            boolean _ = changeCapacity(ref, capacity(ref) - bytes);
+        }
+    }
+
+    /// Frees the spare room of the block that has not grown for longest. Requires [#spareBytes].
+    public final void releaseOldestSpare() {
+        releaseSpare(spare.firstEntry().getKey());
+    }
+
+    /// {@return what the block had before}
+    final long setSpare(int ref, long bytes) {
+        Long old = spareBytes == 0 ? null : spare.remove(ref);
+        long oldBytes = old == null ? 0 : old;
+        if (bytes > 0) {
+            spare.put(ref, bytes);
+        }
+        spareBytes += bytes - oldBytes;
+        return oldBytes;
+    }
+
     // Defragmenting: blocks move out of slabs that are nearly
     // empty, then these slabs are given back to the system.
 
@@ -90,6 +169,7 @@ public abstract class Allocator implements AutoCloseable {
     ///
     /// @return the new block
     public final int move(int ref) {
+        releaseSpare(ref);
         long bytes = capacity(ref);
         int moved = allocate(bytes);
         Memory.copy(address(ref), address(moved), bytes);

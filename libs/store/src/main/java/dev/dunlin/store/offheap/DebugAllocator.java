@@ -91,6 +91,7 @@ public class DebugAllocator extends Allocator {
             throw new AssertionError(
                     "free of a block that is not live: " + Integer.toHexString(ref));
         }
+        setSpare(ref, 0);
         usedBytes -= block.capacity;
         shadow.freed(address(ref), block.capacity);
         quarantine.add(block);
@@ -99,6 +100,23 @@ public class DebugAllocator extends Allocator {
                 || quarantinedBytes > QUARANTINE_BYTES_MAX) {
             releaseOldest();
         }
+    }
+
+    @Override
+    boolean changeCapacity(int ref, long capacity) {
+        Block block = liveBlock(ref);
+        if (Math.min(capacity, block.capacity) <= RESIZABLE_BYTES_MIN) {
+            throw new AssertionError("resize from " + block.capacity + " to " + capacity);
+        }
+        if (!inner.changeCapacity(block.inner, capacity + 2 * RED_ZONE_BYTES)) {
+            return false;
+        }
+        long grown = capacity - block.capacity;
+        shadow.allocated(address(ref) + block.capacity, Math.max(0, grown));
+        shadow.forbid(address(ref) + capacity, Math.max(0, -grown) + RED_ZONE_BYTES);
+        live.put(ref, new Block(block.inner, capacity, capacity, block.number, block.trace));
+        usedBytes += grown;
+        return true;
     }
 
     @Override
@@ -147,6 +165,11 @@ public class DebugAllocator extends Allocator {
     @Override
     public long residentBytes() {
         return inner.residentBytes();
+    }
+
+    /// See [Shadow#checkedBytes].
+    public long checkedBytes() {
+        return shadow.checkedBytes();
     }
 
     /// Checks that no block is still allocated.

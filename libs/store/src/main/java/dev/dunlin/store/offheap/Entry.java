@@ -11,12 +11,14 @@ import dev.dunlin.formats.memory.Memory;
 /// | u8   | u24     | u8       | u24        | i64, i32     |
 ///
 /// 0      1         4          8            12             16 or 28
-/// | meta | access  | keyBytes | valueBytes | unused       | [ expiry ] | key ... | value ...    long form
+/// | meta | access  | keyBytes | valueBytes | valueOffset  | [ expiry ] | key ... | gap | value ...    long form
 /// | u8   | u24     | u32      | u32        | u32          |
 ///
 /// meta: bits 0-4 value type and encoding (see ValueKind), bit 5 has an expiry, bit 6 long form, bit 7 snapshot mark
 /// expiry: Unix time in milliseconds, then the position in the list of expiring entries or, for the field of a hash, in its heap
 /// ```
+///
+/// A large value takes the long form too, because with a gap it stays in place when the entry gets an expiry or another key.
 ///
 /// The header is read with one 8-byte load, and each change to it is one 8-byte store. After a
 /// narrower store, a CPU cannot forward the data to a wider load, which then waits until the store
@@ -29,6 +31,7 @@ public final class Entry {
     static final int LONG_HEADER_BYTES = 16;
     static final int EXPIRY_BYTES = 12;
 
+    private static final int VALUE_OFFSET = 12;
     private static final int CACHE_LINE_BYTES = 64;
     private static final int KIND_MASK = 0x1F;
     private static final int EXPIRES_FLAG = 0x20;
@@ -47,7 +50,7 @@ public final class Entry {
                 + valueBytes;
     }
 
-    /// {@return bytes of the entry at `entry`}
+    /// {@return bytes of the entry at `entry`, without its gap}
     public static long bytes(long entry) {
         return bytes(keyBytes(entry), valueBytes(entry), expires(entry));
     }
@@ -64,19 +67,72 @@ public final class Entry {
     /// Writes the header of a new entry. The caller fills in key, value and expiry.
     public static void initialize(
             long entry, int kind, int keyBytes, int valueBytes, boolean expires, int access) {
-        int meta = kind | (expires ? EXPIRES_FLAG : 0);
         if (isShort(keyBytes, valueBytes)) {
             Memory.putLong(
                     entry,
-                    (long) valueBytes << 40
-                            | (long) keyBytes << 32
-                            | (access & 0xFF_FFFFL) << 8
-                            | meta);
+                    (long) valueBytes << 40 | (long) keyBytes << 32 | meta(kind, expires, access));
         } else {
-            Memory.putLong(
-                    entry, (long) keyBytes << 32 | (access & 0xFF_FFFFL) << 8 | meta | LONG_FLAG);
-            Memory.putLong(entry + 8, valueBytes & 0xFFFF_FFFFL);
+            initializeLong(
+                    entry, kind, keyBytes, valueBytes, expires, access, keyEnd(keyBytes, expires));
         }
+    }
+
+    /// Same as [#initialize], but the entry may take up to `extraBytes` more than [#bytes(int, long, boolean)], for a gap.
+    public static void initializeWithGap(
+            long entry,
+            int kind,
+            int keyBytes,
+            int valueBytes,
+            boolean expires,
+            int access,
+            long extraBytes) {
+        long valueOffset = bytes(keyBytes, valueBytes, expires) - valueBytes + extraBytes;
+        if (valueOffset < keyEnd(keyBytes, expires)) {
+            initialize(entry, kind, keyBytes, valueBytes, expires, access);
+        } else {
+            initializeLong(entry, kind, keyBytes, valueBytes, expires, access, valueOffset);
+        }
+    }
+
+    private static void initializeLong(
+            long entry,
+            int kind,
+            int keyBytes,
+            int valueBytes,
+            boolean expires,
+            int access,
+            long valueOffset) {
+        Memory.putLong(entry, (long) keyBytes << 32 | meta(kind, expires, access) | LONG_FLAG);
+        Memory.putLong(entry + 8, valueOffset << 32 | (valueBytes & 0xFFFF_FFFFL));
+    }
+
+    private static long meta(int kind, boolean expires, int access) {
+        return (access & 0xFF_FFFFL) << 8 | kind | (expires ? EXPIRES_FLAG : 0);
+    }
+
+    /// {@return where the key ends in the long form}
+    private static long keyEnd(int keyBytes, boolean expires) {
+        return LONG_HEADER_BYTES + (expires ? EXPIRY_BYTES : 0L) + keyBytes;
+    }
+
+    /// {@return whether such a key and expiry fit before the value}
+    public static boolean fitsHead(long entry, int keyBytes, boolean expires) {
+        return (Memory.getByte(entry) & LONG_FLAG) != 0
+                && keyEnd(keyBytes, expires) <= value(entry) - entry;
+    }
+
+    /// Replaces the key, and adds or removes the room for an expiry, which the caller fills in. Requires [#fitsHead].
+    ///
+    /// @param key may be the entry's own
+    public static void replaceHead(long entry, long key, int keyBytes, boolean expires) {
+        long kept = Memory.getLong(entry) & 0xFFFF_FFFFL & ~EXPIRES_FLAG;
+        Memory.putLong(entry, (long) keyBytes << 32 | kept | (expires ? EXPIRES_FLAG : 0));
+        Memory.copy(key, key(entry), keyBytes);
+    }
+
+    /// {@return whether the header can hold this length of the value}
+    public static boolean fitsValue(long entry, int valueBytes) {
+        return valueBytes <= SHORT_VALUE_BYTES_MAX || (Memory.getByte(entry) & LONG_FLAG) != 0;
     }
 
     /// {@return whether a value of `valueBytes` can be given to the entry without moving the key}
@@ -87,7 +143,7 @@ public final class Entry {
                 : valueBytes <= SHORT_VALUE_BYTES_MAX;
     }
 
-    /// Sets the length of the value; the form must not change ([#sameForm]).
+    /// Sets the length of the value; requires [#fitsValue].
     public static void valueBytes(long entry, int valueBytes) {
         long header = Memory.getLong(entry);
         if ((header & LONG_FLAG) != 0) {
@@ -150,7 +206,14 @@ public final class Entry {
 
     /// {@return the address of the value}
     public static long value(long entry) {
-        return key(entry) + keyBytes(entry);
+        long header = Memory.getLong(entry);
+        if ((header & LONG_FLAG) != 0) {
+            return entry + Memory.getInt(entry + VALUE_OFFSET);
+        }
+        return entry
+                + HEADER_BYTES
+                + ((header & EXPIRES_FLAG) != 0 ? EXPIRY_BYTES : 0)
+                + (header >>> 32 & 0xFF);
     }
 
     /// {@return Unix time in milliseconds; only for an entry that expires}

@@ -71,26 +71,33 @@ final class PageAllocator {
     /// {@return the first page of a run of `pages` pages}
     int allocate(int pages) {
         Long fit = freeBySize.ceiling((long) pages << 32);
-        if (fit == null) {
-            if (pages > pagesMax - frontier) {
-                throw new RegionFull(
-                        "the node's memory region of " + region.bytes() + " bytes is full");
-            }
-            int start = frontier;
-            frontier += pages;
-            hugePages.taken(address(start), address(frontier), address(pagesMax));
-            markResident(start, pages);
-            return start;
+        int start = fit == null ? frontier : (int) (long) fit;
+        if (!allocateAt(start, pages)) {
+            throw new RegionFull(
+                    "the node's memory region of " + region.bytes() + " bytes is full");
         }
-        int start = (int) (long) fit;
-        int runPages = (int) (fit >>> 32);
-        removeFree(start, runPages);
-        hugePages.taken(address(start), address(start + pages), address(start + runPages));
+        return start;
+    }
+
+    /// Takes these pages, if all of them are free.
+    ///
+    /// @param start the first page of a free run, or the page behind a run that is in use
+    boolean allocateAt(int start, int pages) {
+        int runPages = freeByStart.getOrDefault(start, 0);
+        int freeTo = runPages < pages && start + runPages == frontier ? pagesMax : start + runPages;
+        if (pages > freeTo - start) {
+            return false;
+        }
+        if (runPages > 0) {
+            removeFree(start, runPages);
+        }
         if (runPages > pages) {
             addFree(start + pages, runPages - pages);
         }
+        frontier = Math.max(frontier, start + pages);
+        hugePages.taken(address(start), address(start + pages), address(freeTo));
         markResident(start, pages);
-        return start;
+        return true;
     }
 
     void free(int start, int pages) {

@@ -30,13 +30,12 @@ public final class SlabAllocator extends Allocator {
     static final int SLAB_BYTES = SLAB_PAGES * PageAllocator.PAGE_BYTES;
 
     /// The largest block that comes out of a slab.
-    static final int SLAB_BLOCK_BYTES_MAX = 8192;
+    static final int SLAB_BLOCK_BYTES_MAX = RESIZABLE_BYTES_MIN;
 
     private static final int FINE_BYTES_MAX = 1024;
     private static final int FINE_CLASSES = FINE_BYTES_MAX / 8 + 1;
     private static final int CLASSES = FINE_CLASSES + 3 * 8;
     private static final int NONE = -1;
-    private static final long BLOCK_BYTES_MAX = Integer.MAX_VALUE;
 
     /// Shifts a reference to its page number: pages have 4 KiB, references count units of 8 bytes.
     private static final int REF_TO_PAGE_SHIFT = 9;
@@ -133,6 +132,7 @@ public final class SlabAllocator extends Allocator {
         int page = ref >>> REF_TO_PAGE_SHIFT;
         int slab = pageOwner[page];
         if (slab < 0) {
+            setSpare(ref, 0);
             freeLarge(page, -1 - slab);
             return;
         }
@@ -313,6 +313,21 @@ public final class SlabAllocator extends Allocator {
         largeBlocks++;
         usedBytes += (long) count * PageAllocator.PAGE_BYTES;
         return start << REF_TO_PAGE_SHIFT;
+    }
+
+    @Override
+    boolean changeCapacity(int ref, long capacity) {
+        int start = ref >>> REF_TO_PAGE_SHIFT;
+        int before = -1 - pageOwner[start];
+        int count = pagesFor(capacity);
+        if (count < before) {
+            pages.free(start + count, before - count);
+        } else if (count > before && !pages.allocateAt(start + before, count - before)) {
+            return false;
+        }
+        own(start, -1 - count);
+        usedBytes += (long) (count - before) * PageAllocator.PAGE_BYTES;
+        return true;
     }
 
     private void freeLarge(int page, int count) {
