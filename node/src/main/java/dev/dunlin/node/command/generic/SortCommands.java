@@ -22,10 +22,8 @@ import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.function.IntConsumer;
-import org.jspecify.annotations.Nullable;
 
 /// SORT and SORT_RO: the elements of a list, a set or a sorted set, sorted by themselves or by values of other keys.
 ///
@@ -82,36 +80,20 @@ public final class SortCommands {
 
     private static void run(CommandContext ctx, Args args, SortRequest request, ReplyWriter reply) {
         int ref = request.stores() ? ctx.write(args, 1) : ctx.read(args, 1);
-        List<byte[]> elements = new ArrayList<>();
-        var room = new HeapRoom();
-        boolean isSet = false;
-        if (ref != CommandContext.MISSING) {
-            int kind = Entry.kind(ctx.entry(ref));
-            if (!SortableKeys.has(kind)) {
-                throw new CommandException(RespError.WRONG_TYPE);
-            }
-            isSet = ValueKind.isSet(kind);
-            SortableKeys.addTo(ctx, ref, element -> elements.add(room.keep(element)));
-            if (kind == ValueKind.SET_TABLE
-                    && request.stores()
-                    && request.alphabetic()
-                    && request.by() != null) {
-                // Older logs have this command itself, and each copy of a table has another order.
-                elements.sort(SortOrder::compare);
-            }
-        }
-        String locale = ctx.services().settings().get(ProcessDirectives.LOCALE_COLLATE);
-        // As in Redis, a script never sees the internal order of a set here.
+        boolean exists = ref != CommandContext.MISSING;
+        CommandException.check(!exists || SortableKeys.has(Entry.kind(ctx.entry(ref))), RespError.WRONG_TYPE);
+        boolean isSet = exists && ValueKind.isSet(Entry.kind(ctx.entry(ref)));
+        // A set has no order of its own. Every replica must store the same list and, as in Redis, a script never sees the internal order.
         SortRequest order =
-                isSet && !request.sorts() && ctx.client().isScript()
+                isSet && !request.sorts() && (request.stores() || ctx.client().isScript())
                         ? request.byElements()
                         : request;
+        var room = new HeapRoom();
         try (var lookup = new SortLookup(ctx)) {
-            List<byte[]> sorted =
-                    order.sorts()
-                            ? SortOrder.sort(elements, order, lookup, locale, room)
-                            : unsorted(elements, isSet, request);
-            List<byte[]> window = request.window(sorted);
+            List<byte[]> window = List.of();
+            if (exists) {
+                window = order.sorts() ? sorted(ctx, ref, order, lookup, room) : unsorted(ctx, ref, order, room);
+            }
             WorkLimit.requireSteps(ctx, (double) window.size() * request.gets().size());
             if (request.stores()) {
                 List<byte[]> results = results(window, request, lookup, room);
@@ -125,18 +107,32 @@ public final class SortCommands {
         }
     }
 
-    private static List<byte[]> unsorted(
-            List<byte[]> elements, boolean isSet, SortRequest request) {
-        if (isSet && request.stores()) {
-            // A set has no order of its own, and every replica must store the same list.
-            elements.sort(SortOrder::compare);
-            if (request.descending()) {
-                Collections.reverse(elements);
-            }
-        } else if (!isSet && request.descending()) {
-            Collections.reverse(elements);
+    private static List<byte[]> sorted(
+            CommandContext ctx, int ref, SortRequest request, SortLookup lookup, HeapRoom room) {
+        long size = SortableKeys.count(ctx, ref);
+        var order = new SortOrder(request, size, room);
+        SortableKeys.forEach(ctx, ref, 0, size, false, order::add);
+        if (Entry.kind(ctx.entry(ref)) == ValueKind.SET_TABLE
+                && request.stores()
+                && request.alphabetic()
+                && request.by() != null) {
+            // Older logs have this command itself, and each copy of a table has another order.
+            order.breakTiesByBytes();
         }
-        return elements;
+        return order.window(lookup, ctx.services().settings().get(ProcessDirectives.LOCALE_COLLATE));
+    }
+
+    private static List<byte[]> unsorted(CommandContext ctx, int ref, SortRequest request, HeapRoom room) {
+        long size = SortableKeys.count(ctx, ref);
+        List<byte[]> window = new ArrayList<>();
+        SortableKeys.forEach(
+                ctx,
+                ref,
+                request.first(size),
+                request.end(size),
+                request.descending(),
+                (address, bytes) -> window.add(room.keep(HeapRoom.copy(address, bytes))));
+        return window;
     }
 
     private static List<byte[]> results(
@@ -147,8 +143,8 @@ public final class SortCommands {
         List<byte[]> results = new ArrayList<>();
         for (byte[] element : window) {
             for (SortPattern pattern : request.gets()) {
-                byte @Nullable [] value = lookup.get(pattern, element);
-                results.add(room.keep(value == null ? NOTHING : value));
+                boolean found = lookup.find(pattern, element);
+                results.add(room.keep(found ? HeapRoom.copy(lookup.address(), lookup.bytes()) : NOTHING));
             }
         }
         return results;
@@ -194,11 +190,10 @@ public final class SortCommands {
                 reply.bulk(element);
             }
             for (SortPattern pattern : gets) {
-                byte @Nullable [] value = lookup.get(pattern, element);
-                if (value == null) {
-                    reply.nil();
+                if (lookup.find(pattern, element)) {
+                    reply.bulk(lookup.address(), lookup.bytes());
                 } else {
-                    reply.bulk(value);
+                    reply.nil();
                 }
             }
         }

@@ -4,13 +4,11 @@ package dev.dunlin.node.command.generic;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.FieldExpiry;
 import dev.dunlin.node.command.args.Args;
-import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.value.collection.HashValue;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
-import org.jspecify.annotations.Nullable;
 
 /// Looks up the values that the patterns of a SORT refer to. It owns native memory for the names, so it must be closed.
 ///
@@ -21,46 +19,61 @@ final class SortLookup implements AutoCloseable {
     private final ByteBuf memory = PooledByteBufAllocator.DEFAULT.directBuffer(64);
     private final long[] addresses = new long[1];
     private final int[] lengths = new int[1];
+    private long address;
+    private int bytes;
 
     SortLookup(CommandContext ctx) {
         this.ctx = ctx;
         this.args = new Args(ctx.keyspace().index(), ctx.services().clusterEnabled());
     }
 
-    /// {@return the value that a pattern refers to for an element, or null}
-    byte @Nullable [] get(SortPattern pattern, byte[] element) {
+    /// Looks for the value that a pattern refers to for an element, and shows it until the next call.
+    ///
+    /// @return whether there is one
+    boolean find(SortPattern pattern, byte[] element) {
         if (pattern.isElement()) {
-            return element;
+            memory.clear().writeBytes(element);
+            return show(memory.memoryAddress(), element.length);
         }
         if (!pattern.hasStar()) {
-            return null;
+            return false;
         }
-        bind(pattern.name(element));
+        pattern.writeName(element, memory.clear());
+        bind();
         int ref = ctx.read(args, 0);
         if (ref == CommandContext.MISSING) {
-            return null;
+            return false;
         }
-        byte @Nullable [] field = pattern.field();
-        int kind = Entry.kind(ctx.entry(ref));
-        if (field == null) {
-            return ValueKind.isString(kind)
-                    ? HeapRoom.copy(Entry.value(ctx.entry(ref)), Entry.valueBytes(ctx.entry(ref)))
-                    : null;
+        long entry = ctx.entry(ref);
+        if (!pattern.hasField()) {
+            return ValueKind.isString(Entry.kind(entry)) && show(Entry.value(entry), Entry.valueBytes(entry));
         }
-        if (!ValueKind.isHash(kind)) {
-            return null;
+        if (!ValueKind.isHash(Entry.kind(entry))) {
+            return false;
         }
-        bind(field);
+        pattern.writeField(memory.clear());
         HashValue hash = ctx.values().hashes().open(ref).seenAt(FieldExpiry.seenAtMs(ctx));
-        return hash.find(args.address(0), args.bytes(0))
-                ? HeapRoom.copy(hash.valueAddress(), hash.valueBytes())
-                : null;
+        return hash.find(memory.memoryAddress(), memory.writerIndex())
+                && show(hash.valueAddress(), hash.valueBytes());
     }
 
-    private void bind(byte[] word) {
-        memory.clear().writeBytes(word);
+    private boolean show(long valueAddress, int valueBytes) {
+        address = valueAddress;
+        bytes = valueBytes;
+        return true;
+    }
+
+    long address() {
+        return address;
+    }
+
+    int bytes() {
+        return bytes;
+    }
+
+    private void bind() {
         addresses[0] = memory.memoryAddress();
-        lengths[0] = word.length;
+        lengths[0] = memory.writerIndex();
         args.bind(addresses, lengths, 0, 1);
     }
 

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.generic;
 
+import java.util.function.IntBinaryOperator;
+import dev.dunlin.formats.number.DoubleParser;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.offheap.Collation;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Elements with equal numbers are ordered by their bytes. An element without a weight comes first in an order by bytes, and
 /// counts as 0 in an order by number. A result that is stored never depends on the locale, because replicas must store the same.
+///
+/// Thread: the node's loop; one object for each command.
 final class SortOrder {
     private static final RespError NOT_A_NUMBER =
             RespError.of("ERR One or more scores can't be converted into double");
@@ -34,88 +37,154 @@ final class SortOrder {
 
     private static final Pattern NONZERO = Pattern.compile("[1-9a-fA-F]");
 
-    /// @param weight null when there is none
-    private record Weighed(byte[] element, byte @Nullable [] weight, double score) {}
+    /// What sorting takes for each element: its key twice, and places in arrays.
+    private static final int PLACES_BYTES = 2 * Long.BYTES + 3 * Integer.BYTES;
 
-    private SortOrder() {}
+    private final SortRequest request;
+    private final HeapRoom room;
+    private final byte[][] elements;
 
-    /// {@return the elements in the order that the request asks for}
+    /// By element, for [KeyedSort].
+    private final long[] keys;
+
+    private int count;
+    private boolean hasBadNumber;
+
+    /// @param size how many elements will be added
+    SortOrder(SortRequest request, long size, HeapRoom room) {
+        HeapRoom.require(size * PLACES_BYTES);
+        this.request = request;
+        this.room = room;
+        this.elements = new byte[Math.toIntExact(size)][];
+        this.keys = new long[elements.length];
+    }
+
+    void add(long address, int bytes) {
+        if (request.by() == null && !request.alphabetic()) {
+            keys[count] = numberKey(address, bytes);
+        }
+        elements[count++] = room.keep(HeapRoom.copy(address, bytes));
+    }
+
+    /// Makes elements with equal weights come in the order of their bytes, instead of the order in which they were added. Requires BY.
+    void breakTiesByBytes() {
+        Arrays.sort(elements, Arrays::compareUnsigned);
+    }
+
+    /// {@return the elements that LIMIT selects, in the order that the request asks for}
     ///
     /// @param locale `locale-collate`
     /// @throws CommandException when a weight should be a number and is not
-    static List<byte[]> sort(
-            List<byte[]> elements,
-            SortRequest request,
-            SortLookup lookup,
-            String locale,
-            HeapRoom room) {
-        List<Weighed> weighed = new ArrayList<>(elements.size());
-        SortPattern by = request.by();
-        boolean numbers = true;
-        for (byte[] element : elements) {
-            byte @Nullable [] weight = by == null ? element : lookup.get(by, element);
-            if (by != null && weight != null) {
-                room.keep(weight);
-            }
-            double score = 0;
-            if (!request.alphabetic() && weight != null) {
-                score = number(weight);
-                numbers &= !Double.isNaN(score);
-            }
-            weighed.add(new Weighed(element, weight, score));
-        }
-        if (!numbers) {
-            throw new CommandException(NOT_A_NUMBER);
-        }
+    List<byte[]> window(SortLookup lookup, String locale) {
         if (!request.alphabetic()) {
-            return inOrder(weighed, request, SortOrder::compareNumbers);
+            weighByNumber(lookup);
+            return window((a, b) -> Arrays.compareUnsigned(elements[a], elements[b]));
         }
-        if (request.stores()) {
-            return inOrder(weighed, request, byText(SortOrder::compare));
-        }
-        if (locale.isEmpty()) {
-            return inOrder(weighed, request, byText(SortOrder::compareUpToZero));
+        byte[] @Nullable [] weights = textWeights(lookup);
+        if (request.stores() || locale.isEmpty()) {
+            weighByBytes(weights);
+            return window(byText(weights, Arrays::compareUnsigned));
         }
         try (Collation collation =
                 Collation.open(locale).orElseThrow(() -> new CommandException(LOCALE_GONE))) {
-            return inOrder(weighed, request, byText(collation::compare));
+            return window(byText(weights, collation::compare));
         }
     }
 
-    private static List<byte[]> inOrder(
-            List<Weighed> weighed, SortRequest request, Comparator<Weighed> order) {
-        weighed.sort(request.descending() ? order.reversed() : order);
-        List<byte[]> sorted = new ArrayList<>(weighed.size());
-        weighed.forEach(each -> sorted.add(each.element));
-        return sorted;
-    }
-
-    static int compare(byte[] left, byte[] right) {
-        return Arrays.compareUnsigned(left, right);
-    }
-
-    private static int compareNumbers(Weighed left, Weighed right) {
-        // Not Double.compare, for which -0 is less than 0.
-        if (left.score != right.score) {
-            return left.score < right.score ? -1 : 1;
+    private List<byte[]> window(IntBinaryOperator ties) {
+        IntBinaryOperator directed = ties;
+        if (request.descending()) {
+            Arrays.setAll(keys, i -> ~keys[i]);
+            directed = (a, b) -> ties.applyAsInt(b, a);
         }
-        return compare(left.element, right.element);
+        int[] order = KeyedSort.sort(keys, directed, (int) request.first(count), (int) request.end(count));
+        byte[][] window = new byte[order.length][];
+        for (int i = 0; i < order.length; i++) {
+            window[i] = elements[order[i]];
+        }
+        return Arrays.asList(window);
     }
 
-    private static Comparator<Weighed> byText(Comparator<byte[]> texts) {
-        return (left, right) -> {
-            byte @Nullable [] a = left.weight;
-            byte @Nullable [] b = right.weight;
-            if (a == null || b == null) {
-                return Boolean.compare(a != null, b != null);
+    private void weighByNumber(SortLookup lookup) {
+        SortPattern by = request.by();
+        for (int i = 0; by != null && i < count; i++) {
+            keys[i] = lookup.find(by, elements[i]) ? numberKey(lookup.address(), lookup.bytes()) : key(0);
+        }
+        CommandException.check(!hasBadNumber, NOT_A_NUMBER);
+    }
+
+    private long numberKey(long address, int bytes) {
+        double number = DoubleParser.parseShort(address, bytes);
+        if (Double.isNaN(number)) {
+            number = number(HeapRoom.copy(address, bytes));
+            hasBadNumber |= Double.isNaN(number);
+        }
+        return key(number);
+    }
+
+    /// {@return a signed number in the same order} -0 equals 0.
+    private static long key(double number) {
+        long bits = Double.doubleToRawLongBits(number + 0.0);
+        return bits ^ (bits >> 63 >>> 1);
+    }
+
+    /// {@return the weight of each element, or null}
+    private byte[] @Nullable [] textWeights(SortLookup lookup) {
+        SortPattern by = request.by();
+        byte[] @Nullable [] weights = new byte[count][];
+        for (int i = 0; i < count; i++) {
+            if (by == null) {
+                weights[i] = significant(elements[i]);
+            } else if (lookup.find(by, elements[i])) {
+                weights[i] = significant(room.keep(HeapRoom.copy(lookup.address(), lookup.bytes())));
             }
-            return texts.compare(a, b);
-        };
+        }
+        return weights;
     }
 
     /// Redis treats the weights as C strings when the result is not stored.
-    private static int compareUpToZero(byte[] a, byte[] b) {
-        return Arrays.compareUnsigned(a, 0, lengthUpToZero(a), b, 0, lengthUpToZero(b));
+    private byte[] significant(byte[] weight) {
+        int bytes = request.stores() ? weight.length : lengthUpToZero(weight);
+        if (bytes == weight.length) {
+            return weight;
+        }
+        HeapRoom.require(bytes);
+        return room.keep(Arrays.copyOf(weight, bytes));
+    }
+
+    /// The key of a weight is its first eight bytes after those that all weights have in common.
+    private void weighByBytes(byte[] @Nullable [] weights) {
+        int common = commonBytes(weights);
+        for (int i = 0; i < count; i++) {
+            byte[] weight = weights[i];
+            long key = 0;
+            for (int at = common; weight != null && at < common + Long.BYTES; at++) {
+                key = key << Byte.SIZE | (at < weight.length ? weight[at] & 0xFF : 0);
+            }
+            keys[i] = key + Long.MIN_VALUE;
+        }
+    }
+
+    private static int commonBytes(byte[] @Nullable [] weights) {
+        byte[] first = null;
+        int common = Integer.MAX_VALUE;
+        for (byte[] weight : weights) {
+            if (weight != null) {
+                first = first == null ? weight : first;
+                common = Math.min(common, weight.length);
+                int differs = Arrays.mismatch(first, 0, common, weight, 0, common);
+                common = differs < 0 ? common : differs;
+            }
+        }
+        return first == null ? 0 : common;
+    }
+
+    private static IntBinaryOperator byText(byte[] @Nullable [] weights, Comparator<byte[]> texts) {
+        return (left, right) -> {
+            byte[] a = weights[left];
+            byte[] b = weights[right];
+            return a == null || b == null ? Boolean.compare(a != null, b != null) : texts.compare(a, b);
+        };
     }
 
     private static int lengthUpToZero(byte[] bytes) {

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.generic;
 
-import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
+import io.netty.buffer.ByteBuf;
 
 /// The pattern of a BY or GET: `weight_*` names a string, `object_*->field` a field of a hash, `#` is the element itself.
 ///
@@ -44,17 +43,20 @@ final class SortPattern {
         return text.length > 0 && text[0] == '#' && (text.length == 1 || text[1] == 0);
     }
 
-    /// {@return the name of the key for an element; only for a pattern with a star}
-    byte[] name(byte[] element) {
-        byte[] name = new byte[nameEnd - 1 + element.length];
-        System.arraycopy(text, 0, name, 0, star);
-        System.arraycopy(element, 0, name, star, element.length);
-        System.arraycopy(text, star + 1, name, star + element.length, nameEnd - star - 1);
-        return name;
+    /// Writes the name of the key for an element; only for a pattern with a star.
+    void writeName(byte[] element, ByteBuf to) {
+        to.writeBytes(text, 0, star).writeBytes(element);
+        if (star + 1 < nameEnd) {
+            to.writeBytes(text, star + 1, nameEnd - star - 1);
+        }
     }
 
-    /// {@return the field to read from a hash, or null if the key holds a string}
-    byte @Nullable [] field() {
-        return nameEnd == text.length ? null : Arrays.copyOfRange(text, nameEnd + 2, text.length);
+    /// {@return whether the key holds a hash, and not a string}
+    boolean hasField() {
+        return nameEnd < text.length;
+    }
+
+    void writeField(ByteBuf to) {
+        to.writeBytes(text, nameEnd + 2, text.length - nameEnd - 2);
     }
 }

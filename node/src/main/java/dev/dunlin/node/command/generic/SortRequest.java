@@ -94,12 +94,13 @@ record SortRequest(
         return storeArgument != 0;
     }
 
-    /// {@return the elements that LIMIT selects}
-    List<byte[]> window(List<byte[]> all) {
-        int size = all.size();
-        int first = (int) Math.min(Math.max(start, 0), size);
-        int most = size - first;
-        int taken = count < 0 ? most : (int) Math.min(count, most);
-        return all.subList(first, first + taken);
+    /// {@return the first place that LIMIT selects among so many elements}
+    long first(long size) {
+        return Math.clamp(start, 0, size);
+    }
+
+    /// {@return the place after the last one that LIMIT selects}
+    long end(long size) {
+        return count < 0 ? size : first(size) + Math.min(count, size - first(size));
     }
 }
