@@ -71,7 +71,7 @@ enum StreamMethods implements TypeMethods<ValueSlice.OfStream> {
 
     @Override
     public long partBytes(Keyspace keyspace, Values values, int ref, long samples) {
-        return values.streams().open(ref).memoryBytes();
+        return values.streams().open(ref).memoryBytes(samples);
     }
 
     @Override

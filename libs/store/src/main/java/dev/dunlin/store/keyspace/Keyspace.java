@@ -48,6 +48,7 @@ public final class Keyspace implements AutoCloseable {
     private final OpenSlots openSlots = new OpenSlots();
     private final FeedData feed;
     private final StreamCuts streamCuts = new StreamCuts(this);
+    private final GroupIndexes groupIndexes = new GroupIndexes(this);
 
     private @Nullable SnapshotHook snapshot;
     private boolean currentMark;
@@ -115,6 +116,10 @@ public final class Keyspace implements AutoCloseable {
     /// {@return the readers that see streams as they were earlier}
     public StreamCuts streamCuts() {
         return streamCuts;
+    }
+
+    public GroupIndexes groupIndexes() {
+        return groupIndexes;
     }
 
     /// {@return the operations on heaps of fields that expire}
@@ -495,6 +500,7 @@ public final class Keyspace implements AutoCloseable {
     /// @param stream the address of the value
     void dropStream(long stream) {
         dropNodes(stream);
+        groupIndexes.forget(StreamLayout.groups(stream));
         streamCuts.disposeGroups(
                 StreamLayout.groups(stream),
                 StreamGarbage.ofStream(

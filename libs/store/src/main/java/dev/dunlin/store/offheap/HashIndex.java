@@ -428,6 +428,14 @@ public final class HashIndex {
         }
     }
 
+    /// {@return all entries of a table, in any order}
+    public int[] toArray(int root) {
+        int[] refs = new int[size(root)];
+        int[] count = {0};
+        forEach(root, ref -> refs[count[0]++] = ref);
+        return refs;
+    }
+
     /// Empties a large table in slices: removes up to about `entriesMax` entries and passes each to `visitor`, which may free it.
     ///
     /// @return whether the table is empty now

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.stream;
 
+import org.jspecify.annotations.Nullable;
+import java.util.function.IntPredicate;
+import java.util.Arrays;
+import dev.dunlin.store.value.stream.StreamCursor;
+import dev.dunlin.store.keyspace.GroupIndex;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -32,6 +37,18 @@ final class StreamDeletions {
     private final Map<String, List<byte[]>> forgotten = new LinkedHashMap<>();
 
     private final StreamId known = new StreamId();
+    private final StreamId current = new StreamId();
+    private final IntPredicate hasPending = this::hasPending;
+    private final IntPredicate collectHolder = this::collectHolder;
+
+    /// Null if the rule does not look at groups.
+    private final @Nullable GroupIndex index;
+
+    /// The groups that have the current entry pending.
+    private int[] holders = {};
+
+    private int holderCount;
+    private boolean acknowledged;
     private boolean first;
     private boolean marksDeleted = true;
     private int count;
@@ -40,6 +57,7 @@ final class StreamDeletions {
         this.ctx = ctx;
         this.stream = stream;
         this.rule = rule;
+        this.index = rule == References.KEEP ? null : stream.groups().index();
     }
 
     /// Says that the entries are trimmed. Redis does not count that for the highest deleted id. A primary does, because it logs XDEL.
@@ -50,37 +68,70 @@ final class StreamDeletions {
 
     /// {@return [#DELETED], [#REFERENCED] or [#MISSING]}
     int delete(StreamId id) {
-        if (rule == References.ACKNOWLEDGED && isReferenced(id)) {
+        current.set(id);
+        if (!release()) {
             return REFERENCED;
         }
-        if (rule == References.DELETE) {
-            // Groups may still have an entry pending that was deleted earlier.
-            for (int group : stream.groups().sorted()) {
-                forget(group, id);
-            }
-        }
-        if (!stream.contains(id.ms(), id.seq())) {
+        if (!stream.delete(id.ms(), id.seq())) {
             return MISSING;
         }
-        first |= stream.firstId(known).comparedTo(id) == 0;
-        if (marksDeleted && stream.maxDeletedId(known).comparedTo(id) < 0) {
-            stream.setMaxDeletedId(id);
-        }
-        stream.delete(id.ms(), id.seq());
-        count++;
-        if (ctx.effects().listening()) {
-            deleted.add(id.toString().getBytes(US_ASCII));
-        }
+        countDeleted();
         return DELETED;
     }
 
-    private boolean isReferenced(StreamId id) {
-        StreamGroups groups = stream.groups();
-        for (int group : groups.sorted()) {
-            if (groups.findDelivery(group, id.ms(), id.seq()) != StreamGroups.MISSING
-                    || groups.lastId(group, known).comparedTo(id) < 0) {
-                return true;
+    /// Same as [#delete] for the entry that a cursor shows; see [StreamValue#deleteShown].
+    void deleteShown(StreamCursor cursor) {
+        current.set(cursor.ms(), cursor.seq());
+        if (release()) {
+            stream.deleteShown(cursor);
+            countDeleted();
+        }
+    }
+
+    private void countDeleted() {
+        first |= stream.firstId(known).comparedTo(current) == 0;
+        if (marksDeleted && stream.maxDeletedId(known).comparedTo(current) < 0) {
+            stream.setMaxDeletedId(current);
+        }
+        count++;
+        if (ctx.effects().listening()) {
+            deleted.add(StreamId.text(current.ms(), current.seq()));
+        }
+    }
+
+    /// Applies the rule to the current entry. Groups may still have it pending even if it was deleted earlier.
+    ///
+    /// @return whether it may be deleted
+    private boolean release() {
+        if (index == null) {
+            return true;
+        }
+        long ms = current.ms();
+        long seq = current.seq();
+        if (rule == References.ACKNOWLEDGED) {
+            return current.comparedTo(index.readMs(), index.readSeq()) <= 0
+                    && !index.anyPending(ms, seq, ms, seq, hasPending);
+        }
+        holderCount = 0;
+        boolean _ = index.anyPending(ms, seq, ms, seq, collectHolder);
+        if (holderCount > 0) {
+            for (int group : stream.groups().sortByName(Arrays.copyOf(holders, holderCount))) {
+                forget(group, current);
             }
+        }
+        return true;
+    }
+
+    private boolean hasPending(int group) {
+        return stream.groups().findDelivery(group, current.ms(), current.seq()) != StreamGroups.MISSING;
+    }
+
+    private boolean collectHolder(int group) {
+        if (hasPending(group)) {
+            if (holderCount == holders.length) {
+                holders = Arrays.copyOf(holders, 2 * holderCount + 1);
+            }
+            holders[holderCount++] = group;
         }
         return false;
     }
@@ -95,10 +146,13 @@ final class StreamDeletions {
             return false;
         }
         groups.acknowledge(group, delivery, id.ms(), id.seq());
-        byte[] name = HeapRoom.copy(groups.nameAddress(group), groups.nameBytes(group));
-        forgotten
-                .computeIfAbsent(new String(name, ISO_8859_1), _ -> new ArrayList<>())
-                .add(id.toString().getBytes(US_ASCII));
+        acknowledged = true;
+        if (ctx.effects().listening()) {
+            byte[] name = HeapRoom.copy(groups.nameAddress(group), groups.nameBytes(group));
+            forgotten
+                    .computeIfAbsent(new String(name, ISO_8859_1), _ -> new ArrayList<>())
+                    .add(StreamId.text(id.ms(), id.seq()));
+        }
         return true;
     }
 
@@ -108,7 +162,7 @@ final class StreamDeletions {
 
     /// {@return whether anything has changed, be it only what groups have pending}
     boolean hasChanged() {
-        return count > 0 || !forgotten.isEmpty();
+        return count > 0 || acknowledged;
     }
 
     /// Completes the stream's own records after the last deletion.

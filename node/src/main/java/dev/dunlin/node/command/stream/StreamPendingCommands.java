@@ -114,18 +114,12 @@ public final class StreamPendingCommands {
         long last = groups.lastOfGroup(group);
         Streams.replyId(stream, groups.ms(first), groups.seq(first), reply);
         Streams.replyId(stream, groups.ms(last), groups.seq(last), reply);
-        int[] consumers = groups.sortedConsumers(group);
-        int busy = 0;
+        int[] consumers = groups.sortedBusyConsumers(group);
+        reply.array(consumers.length);
         for (int consumer : consumers) {
-            busy += groups.consumerPending(consumer) > 0 ? 1 : 0;
-        }
-        reply.array(busy);
-        for (int consumer : consumers) {
-            if (groups.consumerPending(consumer) > 0) {
-                reply.array(2);
-                reply.bulk(groups.nameAddress(consumer), groups.nameBytes(consumer));
-                reply.bulkLong(groups.consumerPending(consumer));
-            }
+            reply.array(2);
+            reply.bulk(groups.nameAddress(consumer), groups.nameBytes(consumer));
+            reply.bulkLong(groups.consumerPending(consumer));
         }
     }
 
@@ -139,9 +133,11 @@ public final class StreamPendingCommands {
             ReplyWriter reply) {
         StreamGroups groups = stream.groups();
         long found = 0;
-        for (long at = next(ctx, groups, from, end, minIdleMs);
-                at != StreamGroups.NONE && found < count;
-                at = next(ctx, groups, groups.next(at), end, minIdleMs)) {
+        for (long at = from; found < count; at = groups.next(at)) {
+            at = next(ctx, groups, at, end, minIdleMs);
+            if (at == StreamGroups.NONE) {
+                break;
+            }
             found++;
         }
         reply.array(found);

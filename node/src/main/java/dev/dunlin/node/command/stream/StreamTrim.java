@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.stream;
 
+import dev.dunlin.store.value.stream.StreamGroups;
+import dev.dunlin.store.keyspace.GroupIndex;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 
@@ -12,8 +14,6 @@ import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.value.stream.StreamCursor;
 import dev.dunlin.store.value.stream.StreamId;
 import dev.dunlin.store.value.stream.StreamValue;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The options of XADD and XTRIM: which entries to remove from the start of a stream, and the id of XADD's new entry.
@@ -26,7 +26,6 @@ final class StreamTrim {
     private static final long LIMIT_MAX = 1_000_000;
     private static final long LIMIT_WITHOUT_NODES = 10_000;
     private static final long LIMIT_NODES = 100;
-    private static final long STEP = 1000;
     private static final byte[] EXACTLY = "=".getBytes(US_ASCII);
     private static final byte[] XTRIM = "XTRIM".getBytes(US_ASCII);
     private static final byte[] MAXLEN = "MAXLEN".getBytes(US_ASCII);
@@ -41,6 +40,8 @@ final class StreamTrim {
     private boolean roughly;
     private long lengthMax;
     private final StreamId firstId = new StreamId();
+    private final StreamId lowest = new StreamId();
+    private final StreamId last = new StreamId();
     private long limit;
     private References rule = References.KEEP;
 
@@ -201,21 +202,45 @@ final class StreamTrim {
             return;
         }
         long most = Math.min(excess(stream), limit == 0 ? Long.MAX_VALUE : limit);
+        if (most <= 0) {
+            return;
+        }
         long entries = 0;
-        StreamCursor cursor =
-                stream.cursor()
-                        .forward(
-                                stream.address(),
-                                new StreamId(),
-                                strategy == Strategy.ID ? firstId : new StreamId().setMax());
+        StreamCursor cursor = candidates(stream);
         while (entries < most && cursor.next()) {
+            last.set(cursor.ms(), cursor.seq());
             entries++;
         }
-        long pending = 0;
-        for (int group : stream.groups().sorted()) {
-            pending += Math.min(entries, stream.groups().groupPending(group));
-        }
+        long pending = rule == References.DELETE && entries > 0 ? pending(stream.groups(), entries) : 0;
         HeapRoom.require((entries + pending) * LOGGED_ID_BYTES);
+    }
+
+    /// {@return at least how often groups have one of so many entries pending, which end at `last`}
+    private long pending(StreamGroups groups, long entries) {
+        long[] sum = {0};
+        boolean _ =
+                groups.index()
+                        .anyPending(0, 0, last.ms(), last.seq(), group -> {
+                            sum[0] += Math.min(entries, groups.groupPending(group));
+                            return false;
+                        });
+        return sum[0];
+    }
+
+    /// {@return the cursor before the entries that the threshold and the rule may allow to delete}
+    private StreamCursor candidates(StreamValue stream) {
+        last.setMax();
+        if (strategy == Strategy.ID && !last.set(firstId).decrement()) {
+            // No entry has the lowest id.
+            last.setMin();
+        }
+        if (rule == References.ACKNOWLEDGED) {
+            GroupIndex index = stream.groups().index();
+            if (last.comparedTo(index.readMs(), index.readSeq()) > 0) {
+                last.set(index.readMs(), index.readSeq());
+            }
+        }
+        return stream.cursor().forward(stream.address(), lowest, last);
     }
 
     /// {@return how many entries were removed}
@@ -236,32 +261,13 @@ final class StreamTrim {
     }
 
     private long deleteOneByOne(CommandContext ctx, StreamValue stream) {
+        if (excess(stream) <= 0) {
+            return 0;
+        }
         var all = new StreamDeletions(ctx, stream, rule).trimming();
-        var next = new StreamId();
-        long seen = 0;
-        boolean more = true;
-        while (more && excess(stream) > 0) {
-            // Deleting an entry ends a cursor, so look ahead in steps.
-            List<StreamId> step = new ArrayList<>();
-            StreamCursor cursor =
-                    stream.cursor().forward(stream.address(), next, new StreamId().setMax());
-            long stepMax = Math.min(STEP, excess(stream));
-            while (step.size() < stepMax && (limit == 0 || seen < limit) && cursor.next()) {
-                var entry = new StreamId();
-                entry.set(cursor.ms(), cursor.seq());
-                if (strategy == Strategy.ID && entry.comparedTo(firstId) >= 0) {
-                    break;
-                }
-                step.add(entry);
-                seen++;
-            }
-            step.forEach(all::delete);
-            more = step.size() == stepMax;
-            if (more) {
-                next = step.getLast();
-                // Incrementing the highest id would wrap around.
-                more = next.increment();
-            }
+        StreamCursor cursor = candidates(stream);
+        for (long seen = 0; excess(stream) > 0 && (limit == 0 || seen < limit) && cursor.next(); seen++) {
+            all.deleteShown(cursor);
         }
         all.end();
         deletions = all;

@@ -224,6 +224,15 @@ public final class StreamCursor {
         return entry.start();
     }
 
+    /// Goes on forwards after the shown entry was deleted.
+    ///
+    /// @param same its node, which may have moved, or [Allocator#NULL] if that is gone
+    /// @param next the node after it
+    void resume(int same, int next) {
+        enter(same == Allocator.NULL ? next : same);
+        boundary = same == Allocator.NULL ? firstEntry : boundary;
+    }
+
     /// Counts the entries that will follow, without moving; only before the first [#next].
     ///
     /// @param max stops counting at this number

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.store.value.stream;
 
+import java.util.Arrays;
+import dev.dunlin.store.keyspace.GroupIndex;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.store.keyspace.GroupsCut;
 import dev.dunlin.store.keyspace.IdTree;
@@ -102,6 +104,7 @@ public final class StreamGroups {
     }
 
     private void beforeGroupChange(int group) {
+        keyspace.groupIndexes().beforeChange(StreamLayout.groups(stream()), group);
         List<GroupsCut> open = cuts();
         for (int i = 0; i < open.size(); i++) {
             open.get(i).beforeGroupChange(group);
@@ -116,6 +119,7 @@ public final class StreamGroups {
     }
 
     private void beforePendingChange(int group, long ms, long seq) {
+        keyspace.groupIndexes().beforeChange(StreamLayout.groups(stream()), group);
         List<GroupsCut> open = cuts();
         for (int i = 0; i < open.size(); i++) {
             open.get(i).beforePendingChange(group, ms, seq);
@@ -169,6 +173,7 @@ public final class StreamGroups {
             table = tables.create();
             Memory.putInt(ofStream + StreamLayout.GROUPS, table);
         }
+        keyspace.groupIndexes().forget(table);
         int group = named(name, bytes, StreamLayout.GROUP_BYTES);
         long value = value(group);
         Memory.putLong(value + StreamLayout.GROUP_LAST_ID, lastMs);
@@ -199,6 +204,7 @@ public final class StreamGroups {
                 StreamLayout.groups(stream()),
                 group,
                 tables.hash(nameAddress(group), nameBytes(group)));
+        keyspace.groupIndexes().forget(StreamLayout.groups(stream()));
         countReleased(-idleOrder.released(group));
         keyspace.streamCuts().dispose(StreamLayout.groups(stream()), GroupsCut.STREAM, group);
     }
@@ -208,13 +214,17 @@ public final class StreamGroups {
         return sorted(StreamLayout.groups(stream()));
     }
 
+    /// See [GroupIndexes#of].
+    public GroupIndex index() {
+        return keyspace.groupIndexes().of(StreamLayout.groups(stream()));
+    }
+
     private int[] sorted(int table) {
-        if (table == Allocator.NULL || tables.size(table) == 0) {
-            return NOTHING;
-        }
-        int[] refs = new int[tables.size(table)];
-        int[] count = {0};
-        tables.forEach(table, ref -> refs[count[0]++] = ref);
+        return table == Allocator.NULL ? NOTHING : sortByName(tables.toArray(table));
+    }
+
+    /// {@return the same array of groups or consumers, in the order of their names}
+    public int[] sortByName(int[] refs) {
         // A heapsort, because the library sorts only boxed numbers with a comparator, and they take
         // six times the memory.
         for (int parent = refs.length / 2 - 1; parent >= 0; parent--) {
@@ -245,16 +255,7 @@ public final class StreamGroups {
     }
 
     private int compareNames(int left, int right) {
-        int shorter = Math.min(nameBytes(left), nameBytes(right));
-        for (int i = 0; i < shorter; i++) {
-            int order =
-                    (Memory.getByte(nameAddress(left) + i) & 0xff)
-                            - (Memory.getByte(nameAddress(right) + i) & 0xff);
-            if (order != 0) {
-                return order;
-            }
-        }
-        return nameBytes(left) - nameBytes(right);
+        return Memory.compare(nameAddress(left), nameBytes(left), nameAddress(right), nameBytes(right));
     }
 
     /// {@return the address of a group's or consumer's name}
@@ -381,6 +382,18 @@ public final class StreamGroups {
     /// {@return all consumers of a group in the order of their names}
     public int[] sortedConsumers(int group) {
         return sorted(consumers(group));
+    }
+
+    /// Same as [#sortedConsumers], for those that have pending entries.
+    public int[] sortedBusyConsumers(int group) {
+        int[] refs = tables.toArray(consumers(group));
+        int busy = 0;
+        for (int consumer : refs) {
+            if (consumerPending(consumer) > 0) {
+                refs[busy++] = consumer;
+            }
+        }
+        return sortByName(Arrays.copyOf(refs, busy));
     }
 
     /// {@return when the consumer last tried to read or claim entries, Unix time in milliseconds}

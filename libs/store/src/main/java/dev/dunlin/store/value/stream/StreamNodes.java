@@ -184,12 +184,13 @@ final class StreamNodes {
     /// Deletes an entry, which must not be deleted yet. If it was the last one in its node, the node is removed.
     ///
     /// @param at its position
-    void delete(long stream, int node, int at) {
-        if (live(node) <= 1) {
-            remove(stream, node);
-        } else {
-            markDeleted(stream, node, at);
+    /// @return the node's reference, which may have changed, or [Allocator#NULL]
+    int delete(long stream, int node, int at) {
+        if (live(node) > 1) {
+            return markDeleted(stream, node, at);
         }
+        remove(stream, node);
+        return Allocator.NULL;
     }
 
     /// Deletes entries from the start of a node. The node stays, even if no entry is left.
@@ -262,12 +263,16 @@ final class StreamNodes {
         return made;
     }
 
-    /// {@return bytes of native memory that all nodes take}
-    long memoryBytes(long stream) {
-        long bytes = 0;
-        for (int node = NodeChain.first(stream); node != Allocator.NULL; node = chains.next(node)) {
-            bytes += allocator.capacity(node);
+    /// {@return bytes of native memory that all nodes take} Those before the last one, which is not full, are estimated from so many.
+    long memoryBytes(long stream, long samples) {
+        int count = NodeChain.nodes(stream);
+        long bytes = count == 0 ? 0 : allocator.capacity(NodeChain.last(stream));
+        long sampled = Math.min(samples, count - 1);
+        long sampledBytes = 0;
+        for (int i = 0, node = NodeChain.first(stream); i < sampled; i++, node = chains.next(node)) {
+            sampledBytes += allocator.capacity(node);
         }
+        bytes += sampled > 0 ? Math.round((double) sampledBytes * (count - 1) / sampled) : 0;
         return bytes;
     }
 }

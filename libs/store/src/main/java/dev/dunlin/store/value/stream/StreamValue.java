@@ -324,11 +324,17 @@ public final class StreamValue extends OpenValue<StreamValue> {
         if (!find(ownCursor, ms, seq)) {
             return false;
         }
-        beforeChange();
-        nodes.delete(address(), ownCursor.node(), ownCursor.entry());
-        observer().streamEntryDeleted(ms, seq);
-        add(address() + StreamLayout.LENGTH, -1);
+        deleteShown(ownCursor);
         return true;
+    }
+
+    /// Deletes the entry that a cursor shows. The cursor must go forwards, and can continue.
+    public void deleteShown(StreamCursor at) {
+        beforeChange();
+        int next = chains.next(at.node());
+        at.resume(nodes.delete(address(), at.node(), at.entry()), next);
+        observer().streamEntryDeleted(at.ms(), at.seq());
+        add(address() + StreamLayout.LENGTH, -1);
     }
 
     /// Updates the id of the first entry after entries were deleted.
@@ -431,8 +437,10 @@ public final class StreamValue extends OpenValue<StreamValue> {
     }
 
     /// {@return how many bytes of native memory the stream takes, its entry not counted}
-    public long memoryBytes() {
-        return nodes.memoryBytes(address())
+    ///
+    /// @param samples how many nodes to measure
+    public long memoryBytes(long samples) {
+        return nodes.memoryBytes(address(), samples)
                 + trees.treeBytes(StreamLayout.index(address()))
                 + groups.memoryBytes()
                 + idempotency.memoryBytes();

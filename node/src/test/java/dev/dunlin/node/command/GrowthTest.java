@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The work of a command does not grow with a collection of which it needs only a little.
+class GrowthTest {
+    private static final int SIZE = 200;
+    private static final int REPEATS = 20;
+
+    /// These may build an index.
+    private static final int FIRST_RUNS = 2;
+
+    /// `#` stands for a number that rises.
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    RPUSH k #                                     | SORT k BY nosort LIMIT 5 10
+                    RPUSH k #                                     | SORT k BY nosort DESC LIMIT 5 10 STORE t
+                    ZADD k # m#                                   | SORT k BY nosort DESC LIMIT 5 10 GET w*
+                    SADD k m#                                     | SORT k BY nosort LIMIT 5 10
+                    XGROUP CREATE k g# 99999999999999 MKSTREAM    | XADD k MAXLEN 1 ACKED * f v
+                    XGROUP CREATE k g# 0 MKSTREAM                 | XADD k MAXLEN 1 DELREF * f v
+                    XGROUP CREATE k g# 0 MKSTREAM                 | XADD k * f v; XREADGROUP GROUP g1 c STREAMS k >; XTRIM k MAXLEN 0 DELREF
+                    XGROUP CREATE k g# 99999999999999 MKSTREAM    | XADD k # f v; XGROUP SETID k g1 0; XREADGROUP GROUP g1 c STREAMS k >; XACKDEL k g1 ACKED IDS 1 #
+                    XADD k 0-# f v; XGROUP CREATE k g# 0; XREADGROUP GROUP g# c COUNT 1 STREAMS k > | XADD k # f v; XDELEX k DELREF IDS 1 #
+                    XADD k * f v; XGROUP DESTROY k g; XGROUP CREATE k g 0 | XTRIM k MAXLEN 0 ACKED
+                    CONFIG SET stream-node-max-entries 1; XADD k * f v    | MEMORY USAGE k
+                    """)
+    void givenTenTimesAsMuch_whenACommandNeedsLittleOfIt_thenItsWorkHardlyGrows(
+            String fill, String commands) {
+        assertThat(work(fill, commands, 10 * SIZE)).isLessThan(2 * work(fill, commands, SIZE));
+    }
+
+    private static long work(String fill, String commands, int size) {
+        try (var node = new CountedWork()) {
+            for (int i = 1; i <= size; i++) {
+                node.call(fill.replace("#", "" + i));
+            }
+            long work = 0;
+            for (int i = 1; i <= FIRST_RUNS + REPEATS; i++) {
+                long once = node.of(commands.replace("#", "" + i));
+                work += i > FIRST_RUNS ? once : 0;
+            }
+            return work;
+        }
+    }
+}
