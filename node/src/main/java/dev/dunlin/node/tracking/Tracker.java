@@ -50,8 +50,19 @@ public final class Tracker {
             boolean noLoop) {}
 
     /// Stands for a tracker in the table of keys. The table may outlive the client, and must not keep its connection in memory.
-    static final class Reader {
+    static final class Reader implements KeyReaders.Reader {
         private @Nullable Tracker tracker;
+        private long number;
+
+        @Override
+        public long number() {
+            return number;
+        }
+
+        @Override
+        public boolean hasStopped() {
+            return tracker == null;
+        }
 
         /// {@return null when it has stopped}
         @Nullable Tracker tracker() {
@@ -133,7 +144,10 @@ public final class Tracker {
         return reader;
     }
 
-    void start() {
+    /// @param number one that no other tracker has had
+    void start(long number) {
+        // The table of keys may know it by an earlier one.
+        reader.number = reader.number == 0 ? number : reader.number;
         reader.tracker = this;
         heap.charge(heapBytes(options.prefixes, PREFIX_BYTES));
     }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread: owned by the node's loop.
 public final class Tracking {
     /// About what a key costs on the Java heap besides its name, and what each client costs that has read it.
-    private static final int KEY_BYTES = 200;
+    private static final int KEY_BYTES = 224;
 
     private static final int ITEM_BYTES = 24;
 
@@ -47,7 +47,7 @@ public final class Tracking {
     private final HeapAccount changesHeap;
 
     /// The oldest key first.
-    private Map<Bytes, List<Tracker.Reader>> readers = new LinkedHashMap<>();
+    private Map<Bytes, KeyReaders<Tracker.Reader>> readers = new LinkedHashMap<>();
 
     private final NavigableMap<Bytes, Broadcast> broadcasts = new TreeMap<>();
 
@@ -61,6 +61,7 @@ public final class Tracking {
     /// How many clients have read the keys, counted for each key.
     private long items;
 
+    private long starts;
     private long keysMax = Long.MAX_VALUE;
 
     /// Clients with an interest in the same beginning, and the keys that have changed in this turn with the client that has changed them.
@@ -125,7 +126,7 @@ public final class Tracking {
 
     public void start(Tracker tracker) {
         trackers.add(tracker);
-        tracker.start();
+        tracker.start(++starts);
         for (Bytes prefix : tracker.options().prefixes()) {
             broadcasts.computeIfAbsent(prefix, _ -> new Broadcast()).members.add(tracker);
         }
@@ -162,19 +163,17 @@ public final class Tracking {
     /// Called when a client has read a key.
     public void read(Tracker tracker, byte[] key) {
         var name = Bytes.wrap(key);
-        List<Tracker.Reader> known = readers.get(name);
+        KeyReaders<Tracker.Reader> known = readers.get(name);
         if (known == null) {
-            known = new ArrayList<>(1);
+            known = new KeyReaders<>();
             readers.put(name, known);
             heap.charge(KEY_BYTES + key.length);
         }
-        if (!known.contains(tracker.reader())) {
-            int before = known.size();
-            known.removeIf(reader -> reader.tracker() == null);
-            known.add(tracker.reader());
-            items += known.size() - before;
-            heap.charge((long) ITEM_BYTES * (known.size() - before));
-        }
+        int before = known.all().size();
+        known.add(tracker.reader());
+        int added = known.all().size() - before;
+        items += added;
+        heap.charge((long) ITEM_BYTES * added);
         shrink();
     }
 
@@ -233,8 +232,9 @@ public final class Tracking {
     }
 
     private void tellReaders(Bytes key, @Nullable Tracker author) {
-        List<Tracker.Reader> known = readers.remove(key);
-        if (known != null) {
+        KeyReaders<Tracker.Reader> removed = readers.remove(key);
+        if (removed != null) {
+            List<Tracker.Reader> known = removed.all();
             heap.release(KEY_BYTES + key.length() + (long) ITEM_BYTES * known.size());
             items -= known.size();
             for (Tracker.Reader reader : known) {
