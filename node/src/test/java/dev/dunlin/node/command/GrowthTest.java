@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import org.junit.jupiter.api.Test;
+import java.util.Set;
+import java.util.HashSet;
+import dev.dunlin.base.cluster.Slot;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +40,25 @@ class GrowthTest {
     void givenTenTimesAsMuch_whenACommandNeedsLittleOfIt_thenItsWorkHardlyGrows(
             String fill, String commands) {
         assertThat(work(fill, commands, 10 * SIZE)).isLessThan(2 * work(fill, commands, SIZE));
+    }
+
+    /// A search from a random slot would pass all slots of other nodes, and nearly always end at the same key.
+    @Test
+    void givenANodeWithFewOfTheSlots_whenKeysAreDrawn_thenTheOtherSlotsAreNotSearched() {
+        try (var harness = new CommandHarness(true)) {
+            Client client = harness.client();
+            for (int i = 0; i < 20_000; i++) {
+                if (Slot.ofKey(("k" + i).getBytes(UTF_8)) < 200) {
+                    harness.call(client, "SET", "k" + i, "v");
+                }
+            }
+            Set<Reply> drawn = new HashSet<>();
+            for (int i = 0; i < 200; i++) {
+                drawn.add(harness.call(client, "RANDOMKEY"));
+            }
+
+            assertThat(drawn).hasSizeGreaterThan(50);
+        }
     }
 
     private static long work(String fill, String commands, int size) {

@@ -47,7 +47,7 @@ public final class Database {
     private TimedHashes timed;
     private int size;
 
-    /// Created by the first [#sample].
+    /// Created when the first slot is drawn.
     private @Nullable SlotPicker slotPicker;
 
     /// Null while no value is observed.
@@ -505,7 +505,7 @@ public final class Database {
         if (size == 0) {
             return Allocator.NULL;
         }
-        int slot = random.nextInt(roots.length);
+        int slot = roots.length == 1 ? 0 : pickSlot(random);
         while (slotSize(slot) == 0) {
             slot = slot + 1 == roots.length ? 0 : slot + 1;
         }
@@ -522,19 +522,21 @@ public final class Database {
         if (roots.length == 1) {
             return index.sample(roots[0], random, into, 0, wanted);
         }
-        SlotPicker picker = slotPicker;
-        if (picker == null) {
-            picker = new SlotPicker();
-            slotPicker = picker;
-        }
         int filled = 0;
         for (int tries = 0; tries < SAMPLED_SLOTS_MAX && filled < wanted; tries++) {
-            int slot = picker.pick(this, random);
+            int slot = pickSlot(random);
             if (slotSize(slot) > 0) {
                 filled = index.sample(roots[slot], random, into, filled, wanted);
             }
         }
         return filled;
+    }
+
+    private int pickSlot(RandomGenerator random) {
+        if (slotPicker == null) {
+            slotPicker = new SlotPicker();
+        }
+        return slotPicker.pick(this, random);
     }
 
     /// {@return whether the slot contains exactly this entry, and not just one with the same key}
