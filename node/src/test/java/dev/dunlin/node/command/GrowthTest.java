@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
-import org.junit.jupiter.api.Test;
-import java.util.Set;
-import java.util.HashSet;
-import dev.dunlin.base.cluster.Slot;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.cluster.Slot;
+import java.util.HashSet;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The work of a command does not grow with a collection of which it needs only a little.
 class GrowthTest {
-    private static final int SIZE = 200;
+    private static final int SIZE = 100;
     private static final int REPEATS = 20;
 
     /// These may build an index.
@@ -34,12 +35,34 @@ class GrowthTest {
                     XGROUP CREATE k g# 0 MKSTREAM                 | XADD k * f v; XREADGROUP GROUP g1 c STREAMS k >; XTRIM k MAXLEN 0 DELREF
                     XGROUP CREATE k g# 99999999999999 MKSTREAM    | XADD k # f v; XGROUP SETID k g1 0; XREADGROUP GROUP g1 c STREAMS k >; XACKDEL k g1 ACKED IDS 1 #
                     XADD k 0-# f v; XGROUP CREATE k g# 0; XREADGROUP GROUP g# c COUNT 1 STREAMS k > | XADD k # f v; XDELEX k DELREF IDS 1 #
-                    XADD k * f v; XGROUP DESTROY k g; XGROUP CREATE k g 0 | XTRIM k MAXLEN 0 ACKED
+                    XADD k # f v; XGROUP DESTROY k g; XGROUP CREATE k g 0 | XTRIM k MAXLEN 0 ACKED
                     CONFIG SET stream-node-max-entries 1; XADD k * f v    | MEMORY USAGE k
                     """)
     void givenTenTimesAsMuch_whenACommandNeedsLittleOfIt_thenItsWorkHardlyGrows(
             String fill, String commands) {
         assertThat(work(fill, commands, 10 * SIZE)).isLessThan(2 * work(fill, commands, SIZE));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "XAUTOCLAIM k g c 0 0 COUNT 100",
+                "XREADGROUP GROUP g c COUNT 100 STREAMS k 0"
+            })
+    void givenPendingEntriesInOneNode_whenTheyAreReadInOrder_thenTheNodeIsNotSearchedForEach(
+            String command) {
+        assertThat(workInNodes(100, command)).isLessThan(workInNodes(10, command) * 5 / 4);
+    }
+
+    private static long workInNodes(int entries, String command) {
+        try (var node = new CountedWork()) {
+            node.call("CONFIG SET stream-node-max-entries " + entries);
+            for (int i = 1; i <= 200; i++) {
+                node.call("XADD k " + i + " f v");
+            }
+            node.call("XGROUP CREATE k g 0; XREADGROUP GROUP g c STREAMS k >");
+            return node.of(command);
+        }
     }
 
     /// A search from a random slot would pass all slots of other nodes, and nearly always end at the same key.

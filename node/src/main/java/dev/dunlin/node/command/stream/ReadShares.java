@@ -114,14 +114,14 @@ final class ReadShares {
             return false;
         }
         behind.increment();
-        StreamCursor cursor = stream.cursor();
+        StreamCursor cursor = stream.cursor().restart();
         long first = groups.seekConsumer(consumer, behind.ms(), behind.seq());
         for (long at = first; at != StreamGroups.NONE && wantsMore(); at = groups.next(at)) {
             long ms = groups.ms(at);
             long seq = groups.seq(at);
             // A deleted entry has nil in place of its fields.
             take(
-                    stream.find(cursor, ms, seq)
+                    cursor.findNext(stream.address(), ms, seq)
                             ? entryBytes(stream, cursor)
                             : idBytes(stream, ms, seq)
                                     + (resp3 ? "_\r\n".length() : lineBytes(-1)));

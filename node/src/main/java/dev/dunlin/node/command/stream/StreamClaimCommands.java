@@ -161,9 +161,10 @@ public final class StreamClaimCommands {
         var missing = new BitSet();
         var id = new StreamId();
         long bytes = 0;
+        StreamCursor cursor = stream.cursor().restart();
         for (int i = 5; i < afterIds; i++) {
             StreamIds.parse(args, i, id);
-            if (!stream.find(stream.cursor(), id.ms(), id.seq())) {
+            if (!cursor.findNext(stream.address(), id.ms(), id.seq())) {
                 missing.set(i);
                 continue;
             }
@@ -283,12 +284,12 @@ public final class StreamClaimCommands {
     private static void replyClaimed(
             StreamValue stream, Ids claimed, boolean justIds, ReplyWriter reply) {
         reply.array(claimed.count);
-        StreamCursor cursor = stream.cursor();
+        StreamCursor cursor = stream.cursor().restart();
         for (int i = 0; i < claimed.count; i++) {
             if (justIds) {
                 Streams.replyId(stream, claimed.ms(i), claimed.seq(i), reply);
             } else {
-                stream.find(cursor, claimed.ms(i), claimed.seq(i));
+                cursor.findNext(stream.address(), claimed.ms(i), claimed.seq(i));
                 Streams.replyEntry(stream, cursor, reply);
             }
         }
@@ -313,10 +314,11 @@ public final class StreamClaimCommands {
         int seen = 0;
         long found = 0;
         long bytes = 0;
+        StreamCursor cursor = stream.cursor().restart();
         for (long at = groups.seekGroup(group, start.ms(), start.seq());
                 at != StreamGroups.NONE && found < count && seen < count * ATTEMPTS_PER_ENTRY;
                 at = groups.next(at), seen++) {
-            if (!stream.find(stream.cursor(), groups.ms(at), groups.seq(at))) {
+            if (!cursor.findNext(stream.address(), groups.ms(at), groups.seq(at))) {
                 missing.set(seen);
                 bytes += ReadShares.idBytes(stream, groups.ms(at), groups.seq(at));
                 found++;

@@ -536,10 +536,10 @@ public final class StreamReadCommands {
         reply.array(entries);
         List<byte[]> ids = new ArrayList<>();
         var id = new StreamId();
-        StreamCursor cursor = stream.cursor();
+        StreamCursor cursor = stream.cursor().restart();
         long at = groups.seekConsumer(consumer, start.ms(), start.seq());
         for (long i = 0; i < entries; i++) {
-            if (stream.find(cursor, groups.ms(at), groups.seq(at))) {
+            if (cursor.findNext(stream.address(), groups.ms(at), groups.seq(at))) {
                 Streams.replyEntry(stream, cursor, reply);
                 int delivery = groups.delivery(at);
                 groups.deliverAgain(

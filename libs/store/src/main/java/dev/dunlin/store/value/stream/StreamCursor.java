@@ -72,6 +72,26 @@ public final class StreamCursor {
         return this;
     }
 
+    /// Forgets the position, which may belong to another stream, before a series of [#findNext].
+    public StreamCursor restart() {
+        node = Allocator.NULL;
+        return this;
+    }
+
+    /// Shows the entry with this id. If that is further on in the node of the last search, the search continues from there. No entry may
+    /// have been added or deleted since [#restart], and the cursor must not have been set to a range.
+    ///
+    /// @return whether it is there and not deleted
+    public boolean findNext(long stream, long wantedMs, long wantedSeq) {
+        boolean ahead = node != Allocator.NULL && from.comparedTo(wantedMs, wantedSeq) < 0;
+        from.set(wantedMs, wantedSeq);
+        to.set(from);
+        if (!ahead || floor(stream, from) != node) {
+            forward(stream, from, to);
+        }
+        return next();
+    }
+
     /// Consumers that keep up want the last few entries.
     private void seekFromEnd() {
         boundary = end;
