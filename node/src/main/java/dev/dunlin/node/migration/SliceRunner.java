@@ -223,7 +223,9 @@ final class SliceRunner {
         long regionBytes = keyspace.regionBytes() - keyspace.regionBytes() / RESERVED_PART;
         long roomBytes = limit == 0 ? regionBytes : Math.min(limit, regionBytes);
         CommandException.check(
-                growth <= 0 || keyspace.releaseSpareUntil(() -> keyspace.usedBytes() + growth <= roomBytes),
+                growth <= 0
+                        || keyspace.releaseSpareUntil(
+                                () -> keyspace.usedBytes() + growth <= roomBytes),
                 RespError.OOM);
         callAsPrimary();
     }

@@ -90,7 +90,7 @@ public final class MemoryLimit {
     private final Runnable endOfTurn;
     private final Victims victims;
     private final CeilingRules ceiling = new CeilingRules();
-    private final BooleanSupplier fits = () -> !isOver();
+    private final BooleanSupplier fits = this::fits;
 
     /// Data may not take more, whatever `maxmemory` says.
     private final long dataBytesMax;
@@ -205,7 +205,8 @@ public final class MemoryLimit {
         } else {
             // Spare room is not resident until it is written.
             long writtenBytes = dataBytes() - keyspace.allocator().spareBytes();
-            ceilingBytes = memory.dataCeilingBytes(ceiling, writtenBytes, settings.nodesInProcess());
+            ceilingBytes =
+                    memory.dataCeilingBytes(ceiling, writtenBytes, settings.nodesInProcess());
         }
         stats.dataCeilingBytes = ceilingBytes;
     }
@@ -228,6 +229,10 @@ public final class MemoryLimit {
 
     private long dataBytes() {
         return keyspace.usedBytes() - keyspace.keptBytes();
+    }
+
+    private boolean fits() {
+        return !isOver();
     }
 
     private boolean isOver() {
@@ -266,8 +271,8 @@ public final class MemoryLimit {
 
     /// @param freeBytes how much of `maxmemory` must be free; if negative, by how much it may be exceeded
     private boolean hasRoom(long freeBytes) {
-        return keyspace.releaseSpareUntil(
-                () -> hasRoomInProcess() && (limitBytes == 0 || usedBytes() + freeBytes <= limitBytes));
+        return keyspace.releaseSpareUntil(() ->
+                hasRoomInProcess() && (limitBytes == 0 || usedBytes() + freeBytes <= limitBytes));
     }
 
     private boolean hasRoomInProcess() {

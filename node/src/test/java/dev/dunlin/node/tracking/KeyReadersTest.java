@@ -54,6 +54,9 @@ class KeyReadersTest {
         }
 
         assertThat(visits).isLessThan(9 * CLIENTS * 20);
-        assertThat(readers.all()).doesNotHaveDuplicates().containsAll(live).hasSizeLessThan(CLIENTS * 13 / 10);
+        assertThat(readers.all())
+                .doesNotHaveDuplicates()
+                .containsAll(live)
+                .hasSizeLessThan(CLIENTS * 13 / 10);
     }
 }

@@ -38,7 +38,9 @@ public final class GroupIndex {
         this.allocator = keyspace.allocator();
         this.trees = keyspace.idTrees();
         this.groups = groups;
-        this.leaves = Integer.highestOneBit(Math.max(1, 2 * Math.ceilDiv(groups.length, LEAF_GROUPS) - 1));
+        this.leaves =
+                Integer.highestOneBit(
+                        Math.max(1, 2 * Math.ceilDiv(groups.length, LEAF_GROUPS) - 1));
         this.bounds = new long[2 * leaves * NODE_LONGS];
         this.fresh = new boolean[2 * leaves];
     }
@@ -68,7 +70,8 @@ public final class GroupIndex {
     /// Tests groups in any order, among them all that have an entry of a range pending. The test must not change them.
     ///
     /// @return whether a group has passed the test, which ends the search
-    public boolean anyPending(long lowMs, long lowSeq, long highMs, long highSeq, IntPredicate test) {
+    public boolean anyPending(
+            long lowMs, long lowSeq, long highMs, long highSeq, IntPredicate test) {
         refresh(ROOT);
         return anyPending(ROOT, lowMs, lowSeq, highMs, highSeq, test);
     }
@@ -117,8 +120,14 @@ public final class GroupIndex {
         refresh(child);
         int from = child * NODE_LONGS;
         lower(at + LAST_ID, bounds[from + LAST_ID], bounds[from + LAST_ID + 1]);
-        lower(at + LOWEST_PENDING, bounds[from + LOWEST_PENDING], bounds[from + LOWEST_PENDING + 1]);
-        raise(at + HIGHEST_PENDING, bounds[from + HIGHEST_PENDING], bounds[from + HIGHEST_PENDING + 1]);
+        lower(
+                at + LOWEST_PENDING,
+                bounds[from + LOWEST_PENDING],
+                bounds[from + LOWEST_PENDING + 1]);
+        raise(
+                at + HIGHEST_PENDING,
+                bounds[from + HIGHEST_PENDING],
+                bounds[from + HIGHEST_PENDING + 1]);
     }
 
     private void addGroup(int at, long group) {

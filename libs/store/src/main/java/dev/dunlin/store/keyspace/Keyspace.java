@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.store.keyspace;
 
-import java.util.function.BooleanSupplier;
 import dev.dunlin.base.Invariant;
 import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.formats.memory.Memory;
@@ -16,6 +15,7 @@ import dev.dunlin.store.offheap.ScoreTree;
 import dev.dunlin.store.offheap.ScratchRegion;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.store.offheap;
 
-import java.util.SequencedMap;
-import java.util.LinkedHashMap;
 import dev.dunlin.formats.memory.Memory;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 import java.util.function.LongConsumer;
 
 /// Hands out blocks of native memory, each identified by a 32-bit reference.

@@ -26,7 +26,8 @@ final class KeyedSort {
         int itemBits = Integer.SIZE - Integer.numberOfLeadingZeros(keys.length);
         long itemMask = (1L << itemBits) - 1;
         long[] packed = pack(keys, itemBits);
-        int count = to <= keys.length / PICKED_PART ? pickLowest(packed, to, itemMask) : keys.length;
+        int count =
+                to <= keys.length / PICKED_PART ? pickLowest(packed, to, itemMask) : keys.length;
         Arrays.sort(packed, 0, count);
         for (int start = 0, end; start < to; start = end) {
             long last = packed[start] | itemMask;
@@ -94,7 +95,10 @@ final class KeyedSort {
         }
         Arrays.sort(
                 items,
-                (a, b) -> keys[a] != keys[b] ? Long.compare(keys[a], keys[b]) : ties.applyAsInt(a, b));
+                (a, b) ->
+                        keys[a] != keys[b]
+                                ? Long.compare(keys[a], keys[b])
+                                : ties.applyAsInt(a, b));
         for (int i = start; i < end; i++) {
             packed[i] = items[i - start];
         }

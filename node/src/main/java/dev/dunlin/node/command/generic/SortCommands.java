@@ -81,9 +81,11 @@ public final class SortCommands {
     private static void run(CommandContext ctx, Args args, SortRequest request, ReplyWriter reply) {
         int ref = request.stores() ? ctx.write(args, 1) : ctx.read(args, 1);
         boolean exists = ref != CommandContext.MISSING;
-        CommandException.check(!exists || SortableKeys.has(Entry.kind(ctx.entry(ref))), RespError.WRONG_TYPE);
+        CommandException.check(
+                !exists || SortableKeys.has(Entry.kind(ctx.entry(ref))), RespError.WRONG_TYPE);
         boolean isSet = exists && ValueKind.isSet(Entry.kind(ctx.entry(ref)));
-        // A set has no order of its own. Every replica must store the same list and, as in Redis, a script never sees the internal order.
+        // A set has no order of its own. Every replica must store the same list and, as in Redis, a
+        // script never sees the internal order.
         SortRequest order =
                 isSet && !request.sorts() && (request.stores() || ctx.client().isScript())
                         ? request.byElements()
@@ -92,7 +94,10 @@ public final class SortCommands {
         try (var lookup = new SortLookup(ctx)) {
             List<byte[]> window = List.of();
             if (exists) {
-                window = order.sorts() ? sorted(ctx, ref, order, lookup, room) : unsorted(ctx, ref, order, room);
+                window =
+                        order.sorts()
+                                ? sorted(ctx, ref, order, lookup, room)
+                                : unsorted(ctx, ref, order, room);
             }
             WorkLimit.requireSteps(ctx, (double) window.size() * request.gets().size());
             if (request.stores()) {
@@ -119,10 +124,12 @@ public final class SortCommands {
             // Older logs have this command itself, and each copy of a table has another order.
             order.breakTiesByBytes();
         }
-        return order.window(lookup, ctx.services().settings().get(ProcessDirectives.LOCALE_COLLATE));
+        return order.window(
+                lookup, ctx.services().settings().get(ProcessDirectives.LOCALE_COLLATE));
     }
 
-    private static List<byte[]> unsorted(CommandContext ctx, int ref, SortRequest request, HeapRoom room) {
+    private static List<byte[]> unsorted(
+            CommandContext ctx, int ref, SortRequest request, HeapRoom room) {
         long size = SortableKeys.count(ctx, ref);
         List<byte[]> window = new ArrayList<>();
         SortableKeys.forEach(
@@ -144,7 +151,9 @@ public final class SortCommands {
         for (byte[] element : window) {
             for (SortPattern pattern : request.gets()) {
                 boolean found = lookup.find(pattern, element);
-                results.add(room.keep(found ? HeapRoom.copy(lookup.address(), lookup.bytes()) : NOTHING));
+                results.add(
+                        room.keep(
+                                found ? HeapRoom.copy(lookup.address(), lookup.bytes()) : NOTHING));
             }
         }
         return results;

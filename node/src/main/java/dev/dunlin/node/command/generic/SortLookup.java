@@ -46,7 +46,8 @@ final class SortLookup implements AutoCloseable {
         }
         long entry = ctx.entry(ref);
         if (!pattern.hasField()) {
-            return ValueKind.isString(Entry.kind(entry)) && show(Entry.value(entry), Entry.valueBytes(entry));
+            return ValueKind.isString(Entry.kind(entry))
+                    && show(Entry.value(entry), Entry.valueBytes(entry));
         }
         if (!ValueKind.isHash(Entry.kind(entry))) {
             return false;

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.generic;
 
-import java.util.function.IntBinaryOperator;
-import dev.dunlin.formats.number.DoubleParser;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.formats.number.DoubleParser;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.resp.RespError;
@@ -12,6 +11,7 @@ import dev.dunlin.store.offheap.Collation;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.IntBinaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -97,7 +97,9 @@ final class SortOrder {
             Arrays.setAll(keys, i -> ~keys[i]);
             directed = (a, b) -> ties.applyAsInt(b, a);
         }
-        int[] order = KeyedSort.sort(keys, directed, (int) request.first(count), (int) request.end(count));
+        int[] order =
+                KeyedSort.sort(
+                        keys, directed, (int) request.first(count), (int) request.end(count));
         byte[][] window = new byte[order.length][];
         for (int i = 0; i < order.length; i++) {
             window[i] = elements[order[i]];
@@ -108,7 +110,10 @@ final class SortOrder {
     private void weighByNumber(SortLookup lookup) {
         SortPattern by = request.by();
         for (int i = 0; by != null && i < count; i++) {
-            keys[i] = lookup.find(by, elements[i]) ? numberKey(lookup.address(), lookup.bytes()) : key(0);
+            keys[i] =
+                    lookup.find(by, elements[i])
+                            ? numberKey(lookup.address(), lookup.bytes())
+                            : key(0);
         }
         CommandException.check(!hasBadNumber, NOT_A_NUMBER);
     }
@@ -136,7 +141,8 @@ final class SortOrder {
             if (by == null) {
                 weights[i] = significant(elements[i]);
             } else if (lookup.find(by, elements[i])) {
-                weights[i] = significant(room.keep(HeapRoom.copy(lookup.address(), lookup.bytes())));
+                weights[i] =
+                        significant(room.keep(HeapRoom.copy(lookup.address(), lookup.bytes())));
             }
         }
         return weights;
@@ -183,7 +189,9 @@ final class SortOrder {
         return (left, right) -> {
             byte[] a = weights[left];
             byte[] b = weights[right];
-            return a == null || b == null ? Boolean.compare(a != null, b != null) : texts.compare(a, b);
+            return a == null || b == null
+                    ? Boolean.compare(a != null, b != null)
+                    : texts.compare(a, b);
         };
     }
 

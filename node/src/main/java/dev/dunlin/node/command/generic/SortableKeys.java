@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.generic;
 
-import dev.dunlin.store.value.collection.SetValue;
 import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
@@ -9,6 +8,7 @@ import dev.dunlin.node.command.list.Lists;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.value.collection.ListValue;
+import dev.dunlin.store.value.collection.SetValue;
 import java.util.List;
 
 /// What SORT needs from lists, sets and sorted sets.
@@ -42,7 +42,8 @@ final class SortableKeys {
     /// a set's in any order.
     ///
     /// @param backwards whether the places count from the other end; a set has none
-    static void forEach(CommandContext ctx, int ref, long first, long end, boolean backwards, Visitor to) {
+    static void forEach(
+            CommandContext ctx, int ref, long first, long end, boolean backwards, Visitor to) {
         if (first == end) {
             return;
         }
@@ -61,17 +62,22 @@ final class SortableKeys {
             ctx.values()
                     .sortedSets()
                     .open(ref)
-                    .forEach((int) start, (int) (end - first), backwards, element -> to.visit(element.memberAddress(), element.memberBytes()));
+                    .forEach(
+                            (int) start,
+                            (int) (end - first),
+                            backwards,
+                            element -> to.visit(element.memberAddress(), element.memberBytes()));
         }
     }
 
     private static void forEach(SetValue set, long first, long end, Visitor to) {
         long[] place = {0};
-        SetValue.MemberVisitor inWindow = member -> {
-            if (place[0]++ >= first && place[0] <= end) {
-                to.visit(member.address(), member.bytes());
-            }
-        };
+        SetValue.MemberVisitor inWindow =
+                member -> {
+                    if (place[0]++ >= first && place[0] <= end) {
+                        to.visit(member.address(), member.bytes());
+                    }
+                };
         long cursor = 0;
         do {
             cursor = set.scan(cursor, inWindow);

@@ -1,23 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.stream;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.IntPredicate;
-import java.util.Arrays;
-import dev.dunlin.store.value.stream.StreamCursor;
-import dev.dunlin.store.keyspace.GroupIndex;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.store.keyspace.GroupIndex;
+import dev.dunlin.store.value.stream.StreamCursor;
 import dev.dunlin.store.value.stream.StreamGroups;
 import dev.dunlin.store.value.stream.StreamId;
 import dev.dunlin.store.value.stream.StreamValue;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /// Deletes entries of a stream one by one, for one command, and logs that in words that every Redis understands: XACK and XDEL.
 final class StreamDeletions {
@@ -123,7 +123,8 @@ final class StreamDeletions {
     }
 
     private boolean hasPending(int group) {
-        return stream.groups().findDelivery(group, current.ms(), current.seq()) != StreamGroups.MISSING;
+        return stream.groups().findDelivery(group, current.ms(), current.seq())
+                != StreamGroups.MISSING;
     }
 
     private boolean collectHolder(int group) {

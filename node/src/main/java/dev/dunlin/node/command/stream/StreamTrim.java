@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.stream;
 
-import dev.dunlin.store.value.stream.StreamGroups;
-import dev.dunlin.store.keyspace.GroupIndex;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 
@@ -11,7 +9,9 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.store.keyspace.GroupIndex;
 import dev.dunlin.store.value.stream.StreamCursor;
+import dev.dunlin.store.value.stream.StreamGroups;
 import dev.dunlin.store.value.stream.StreamId;
 import dev.dunlin.store.value.stream.StreamValue;
 import org.jspecify.annotations.Nullable;
@@ -211,7 +211,8 @@ final class StreamTrim {
             last.set(cursor.ms(), cursor.seq());
             entries++;
         }
-        long pending = rule == References.DELETE && entries > 0 ? pending(stream.groups(), entries) : 0;
+        long pending =
+                rule == References.DELETE && entries > 0 ? pending(stream.groups(), entries) : 0;
         HeapRoom.require((entries + pending) * LOGGED_ID_BYTES);
     }
 
@@ -220,10 +221,15 @@ final class StreamTrim {
         long[] sum = {0};
         boolean _ =
                 groups.index()
-                        .anyPending(0, 0, last.ms(), last.seq(), group -> {
-                            sum[0] += Math.min(entries, groups.groupPending(group));
-                            return false;
-                        });
+                        .anyPending(
+                                0,
+                                0,
+                                last.ms(),
+                                last.seq(),
+                                group -> {
+                                    sum[0] += Math.min(entries, groups.groupPending(group));
+                                    return false;
+                                });
         return sum[0];
     }
 
@@ -266,7 +272,9 @@ final class StreamTrim {
         }
         var all = new StreamDeletions(ctx, stream, rule).trimming();
         StreamCursor cursor = candidates(stream);
-        for (long seen = 0; excess(stream) > 0 && (limit == 0 || seen < limit) && cursor.next(); seen++) {
+        for (long seen = 0;
+                excess(stream) > 0 && (limit == 0 || seen < limit) && cursor.next();
+                seen++) {
             all.deleteShown(cursor);
         }
         all.end();

@@ -28,7 +28,9 @@ class KeyedSortTest {
                             .isEqualTo(
                                     IntStream.range(0, size)
                                             .boxed()
-                                            .sorted(Comparator.<Integer>comparingLong(i -> keys[i]).thenComparingInt(i -> ranks[i]))
+                                            .sorted(
+                                                    Comparator.<Integer>comparingLong(i -> keys[i])
+                                                            .thenComparingInt(i -> ranks[i]))
                                             .skip(from)
                                             .limit(to - from)
                                             .mapToInt(i -> i)
@@ -40,7 +42,10 @@ class KeyedSortTest {
         return switch (form) {
             case 0 -> bits;
             case 1 -> bits % 20;
-            case 2 -> random.nextBoolean() ? Long.MIN_VALUE + (bits & 7) : Long.MAX_VALUE - (bits & 7);
+            case 2 ->
+                    random.nextBoolean()
+                            ? Long.MIN_VALUE + (bits & 7)
+                            : Long.MAX_VALUE - (bits & 7);
             default -> bits & 0xE000_0000_0000_00FFL;
         };
     }

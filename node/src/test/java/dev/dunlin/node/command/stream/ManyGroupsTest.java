@@ -88,7 +88,11 @@ class ManyGroupsTest {
                 call("XCLAIM s " + name + " c 0 " + id(some) + " FORCE JUSTID");
             } else if (choice < 95) {
                 String rule = random.nextInt(4) == 0 ? "DELREF" : "ACKED";
-                assertThat(call("XDELEX s " + rule + " IDS 1 " + id(some)).elements().getFirst().integer())
+                assertThat(
+                                call("XDELEX s " + rule + " IDS 1 " + id(some))
+                                        .elements()
+                                        .getFirst()
+                                        .integer())
                         .isEqualTo(delete(some, rule));
             } else {
                 trim(random.nextInt(10), random.nextInt(4) == 0 ? "DELREF" : "ACKED");
@@ -125,7 +129,8 @@ class ManyGroupsTest {
         private int delete(long entry, String rule) {
             if (rule.equals("DELREF")) {
                 groups.values().forEach(group -> group.pending.remove(entry));
-            } else if (groups.values().stream().anyMatch(group -> group.lastId < entry || group.pending.contains(entry))) {
+            } else if (groups.values().stream()
+                    .anyMatch(group -> group.lastId < entry || group.pending.contains(entry))) {
                 return StreamDeletions.REFERENCED;
             }
             return entries.remove(entry) ? StreamDeletions.DELETED : StreamDeletions.MISSING;

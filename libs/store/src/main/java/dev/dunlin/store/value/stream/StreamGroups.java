@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.store.value.stream;
 
-import java.util.Arrays;
-import dev.dunlin.store.keyspace.GroupIndex;
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.store.keyspace.GroupIndex;
 import dev.dunlin.store.keyspace.GroupsCut;
 import dev.dunlin.store.keyspace.IdTree;
 import dev.dunlin.store.keyspace.Keyspace;
@@ -13,6 +12,7 @@ import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.offheap.HashIndex;
 import dev.dunlin.store.offheap.OrderedTree.Tie;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntConsumer;
@@ -255,7 +255,8 @@ public final class StreamGroups {
     }
 
     private int compareNames(int left, int right) {
-        return Memory.compare(nameAddress(left), nameBytes(left), nameAddress(right), nameBytes(right));
+        return Memory.compare(
+                nameAddress(left), nameBytes(left), nameAddress(right), nameBytes(right));
     }
 
     /// {@return the address of a group's or consumer's name}

@@ -269,7 +269,9 @@ final class StreamNodes {
         long bytes = count == 0 ? 0 : allocator.capacity(NodeChain.last(stream));
         long sampled = Math.min(samples, count - 1);
         long sampledBytes = 0;
-        for (int i = 0, node = NodeChain.first(stream); i < sampled; i++, node = chains.next(node)) {
+        for (int i = 0, node = NodeChain.first(stream);
+                i < sampled;
+                i++, node = chains.next(node)) {
             sampledBytes += allocator.capacity(node);
         }
         bytes += sampled > 0 ? Math.round((double) sampledBytes * (count - 1) / sampled) : 0;
