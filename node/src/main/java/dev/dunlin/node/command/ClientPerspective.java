@@ -10,6 +10,7 @@ import dev.dunlin.node.replication.PeerAddresses;
 import dev.dunlin.node.sentinel.ReplicaPortAddresses;
 import dev.dunlin.node.sentinel.SentinelView;
 import dev.dunlin.node.sentinel.StandaloneAddresses;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: the node's loop.
 public final class ClientPerspective {
+    private static final Pattern PORT_AND_BRACKETS = Pattern.compile(":[0-9]+$|[\\[\\]]");
+
     private ClientPerspective() {}
 
     /// {@return the shard in Sentinel's terms; null until the node has joined its cluster}
@@ -30,7 +33,7 @@ public final class ClientPerspective {
     }
 
     private static String ownIp(ClientLink link) {
-        return link.localAddress().replaceAll(":[0-9]+$|[\\[\\]]", "");
+        return PORT_AND_BRACKETS.matcher(link.localAddress()).replaceAll("");
     }
 
     /// {@return the value of [PortRules#ADDRESSES_FIELD]; empty until the node has joined its cluster}
@@ -72,8 +75,12 @@ public final class ClientPerspective {
 
     /// {@return whether the client's port lacks a command} Tools take any server that answers SENTINEL for a Sentinel.
     public static boolean lacks(CommandContext ctx, Command command) {
+        return lacksCommands(ctx) && command.name().startsWith("sentinel");
+    }
+
+    /// {@return whether [#lacks] is true for any command}
+    public static boolean lacksCommands(CommandContext ctx) {
         return ctx.client().seesStandalone()
-                && command.name().startsWith("sentinel")
                 && !ctx.services().settings().get(NetworkDirectives.SENTINEL_ON_DATA_PORTS);
     }
 }

@@ -399,6 +399,21 @@ public final class ReplyWriter {
         }
     }
 
+    /// {@return everything that was written since `mark`}
+    byte[] copySince(long mark) {
+        byte[] copy = new byte[Math.toIntExact(bytesSince(mark))];
+        int offset = (int) mark;
+        int copied = 0;
+        for (int i = (int) (mark >>> 32); i < finished.size(); i++) {
+            int bytes = finished.get(i).readableBytes() - offset;
+            finished.get(i).getBytes(offset, copy, copied, bytes);
+            copied += bytes;
+            offset = 0;
+        }
+        Memory.copyOut(start + offset, copy, copied, copy.length - copied);
+        return copy;
+    }
+
     private void release(@Nullable ByteBuf buffer) {
         if (buffer != null) {
             takenBytes -= buffer.capacity();

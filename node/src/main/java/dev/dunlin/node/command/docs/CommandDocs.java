@@ -102,7 +102,7 @@ public final class CommandDocs {
     }
 
     /// Writes the command's name and documentation, including that of its subcommands.
-    public void write(ReplyWriter reply, Command command) {
+    void write(ReplyWriter reply, Command command) {
         Row row = Objects.requireNonNull(rows.get(command.name()));
         List<Command> subcommands = command.subcommands().stream().filter(this::knows).toList();
         reply.bulk(command.name());

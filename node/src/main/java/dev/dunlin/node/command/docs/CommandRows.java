@@ -56,7 +56,7 @@ public final class CommandRows {
 
     private CommandRows() {}
 
-    public static void write(ReplyWriter reply, Command command) {
+    static void write(ReplyWriter reply, Command command) {
         CommandDocs docs = CommandDocs.get();
         reply.array(ELEMENTS);
         reply.bulk(command.name());

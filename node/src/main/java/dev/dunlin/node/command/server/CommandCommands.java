@@ -9,20 +9,25 @@ import static dev.dunlin.node.command.args.Flag.STALE;
 import dev.dunlin.node.command.ClientPerspective;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.CommandTable;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.command.docs.CommandDescriptions;
 import dev.dunlin.node.command.docs.CommandDocs;
 import dev.dunlin.node.command.docs.CommandRows;
 import dev.dunlin.node.command.docs.HelpText;
 import dev.dunlin.node.command.support.TextGlob;
 import dev.dunlin.node.observe.BuiltInModule;
+import dev.dunlin.node.resp.ConstantReply;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -37,37 +42,73 @@ public final class CommandCommands {
     private static final RespError WRONG_ARGUMENTS =
             RespError.of("ERR Invalid arguments specified for command");
 
+    /// What a reply about all commands depends on. Commands are renamed only before a node serves clients.
+    private record Listing(boolean onlyNames, boolean lacksCommands) {}
+
+    private final CommandDescriptions descriptions = new CommandDescriptions();
+    private final Map<Listing, ConstantReply> listings = new HashMap<>();
+
     private CommandCommands() {}
 
     /// {@return the family's rows, fresh for each node because a row counts its calls}
-    // spotless:off
-    public static List<Command> table() { return List.of(
-        container("command", -1, CommandCommands::all, "connection", subcommands(), LOADING, STALE));
+    public static List<Command> table() {
+        var family = new CommandCommands();
+        return List.of(
+                container(
+                        "command",
+                        -1,
+                        family::all,
+                        "connection",
+                        family.subcommands(),
+                        LOADING,
+                        STALE));
     }
 
-    private static List<Command> subcommands() { return List.of(
+    // spotless:off
+    private List<Command> subcommands() { return List.of(
         //       name                        arity  handler                            category      flags
         command("command|count",              2,    CommandCommands::count,            "connection", LOADING, STALE),
-        command("command|docs",              -2,    CommandCommands::docs,             "connection", LOADING, STALE),
+        command("command|docs",              -2,    this::docs,                        "connection", LOADING, STALE),
         command("command|getkeys",           -3,    CommandCommands::getKeys,          "connection", LOADING, STALE),
         command("command|getkeysandflags",   -3,    CommandCommands::getKeysAndFlags,  "connection", LOADING, STALE),
         command("command|help",               2,    CommandCommands::help,             "connection", LOADING, STALE),
-        command("command|info",              -2,    CommandCommands::info,             "connection", LOADING, STALE),
-        command("command|list",              -2,    CommandCommands::list,             "connection", LOADING, STALE));
+        command("command|info",              -2,    this::info,                        "connection", LOADING, STALE),
+        command("command|list",              -2,    this::list,                        "connection", LOADING, STALE));
     }
     // spotless:on
 
-    private static void all(CommandContext ctx, Args args, ReplyWriter reply) {
-        var commands = ofPort(ctx, ctx.services().commands().all());
+    private void all(CommandContext ctx, Args args, ReplyWriter reply) {
+        listing(ctx, false).write(reply);
+    }
+
+    private ConstantReply listing(CommandContext ctx, boolean onlyNames) {
+        return listings.computeIfAbsent(
+                new Listing(onlyNames, ClientPerspective.lacksCommands(ctx)),
+                _ -> {
+                    CommandTable table = ctx.services().commands();
+                    var commands = ofPort(ctx, onlyNames ? table.allRows() : table.all());
+                    return new ConstantReply(
+                            onlyNames
+                                    ? reply -> names(reply, commands)
+                                    : reply -> rows(reply, commands));
+                });
+    }
+
+    private void rows(ReplyWriter reply, Collection<Command> commands) {
         reply.array(commands.size());
-        commands.forEach(command -> CommandRows.write(reply, command));
+        commands.forEach(command -> descriptions.writeRow(reply, command));
+    }
+
+    private static void names(ReplyWriter reply, Collection<Command> commands) {
+        reply.array(commands.size());
+        commands.forEach(command -> reply.bulk(command.name()));
     }
 
     private static void count(CommandContext ctx, Args args, ReplyWriter reply) {
         reply.integer(ofPort(ctx, ctx.services().commands().all()).size());
     }
 
-    private static void docs(CommandContext ctx, Args args, ReplyWriter reply) {
+    private void docs(CommandContext ctx, Args args, ReplyWriter reply) {
         CommandDocs docs = CommandDocs.get();
         List<Command> wanted = new ArrayList<>();
         if (args.count() == 2) {
@@ -81,10 +122,10 @@ public final class CommandCommands {
         }
         wanted.removeIf(command -> !docs.knows(command));
         reply.map(wanted.size());
-        wanted.forEach(command -> docs.write(reply, command));
+        wanted.forEach(command -> descriptions.writeDocs(reply, command));
     }
 
-    private static void info(CommandContext ctx, Args args, ReplyWriter reply) {
+    private void info(CommandContext ctx, Args args, ReplyWriter reply) {
         if (args.count() == 2) {
             all(ctx, args, reply);
             return;
@@ -95,7 +136,7 @@ public final class CommandCommands {
             if (command == null) {
                 reply.nil();
             } else {
-                CommandRows.write(reply, command);
+                descriptions.writeRow(reply, command);
             }
         }
     }
@@ -106,22 +147,26 @@ public final class CommandCommands {
         return command == null || ClientPerspective.lacks(ctx, command) ? null : command;
     }
 
-    private static List<Command> ofPort(CommandContext ctx, Collection<Command> commands) {
-        return commands.stream().filter(command -> !ClientPerspective.lacks(ctx, command)).toList();
+    private static Collection<Command> ofPort(CommandContext ctx, Collection<Command> commands) {
+        return ClientPerspective.lacksCommands(ctx)
+                ? commands.stream()
+                        .filter(command -> !ClientPerspective.lacks(ctx, command))
+                        .toList()
+                : commands;
     }
 
-    private static void list(CommandContext ctx, Args args, ReplyWriter reply) {
+    private void list(CommandContext ctx, Args args, ReplyWriter reply) {
+        if (args.count() == 2) {
+            listing(ctx, true).write(reply);
+            return;
+        }
         Predicate<Command> filter = filter(args);
-        List<Command> found =
-                ofPort(ctx, ctx.services().commands().allRows()).stream().filter(filter).toList();
-        reply.array(found.size());
-        found.forEach(command -> reply.bulk(command.name()));
+        names(
+                reply,
+                ofPort(ctx, ctx.services().commands().allRows()).stream().filter(filter).toList());
     }
 
     private static Predicate<Command> filter(Args args) {
-        if (args.count() == 2) {
-            return any -> true;
-        }
         if (args.count() != 5 || !args.is(2, "filterby")) {
             throw new CommandException(RespError.SYNTAX);
         }
