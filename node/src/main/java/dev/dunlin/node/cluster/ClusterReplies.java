@@ -15,6 +15,7 @@ import dev.dunlin.clusterbus.transport.LinkStats;
 import dev.dunlin.node.resp.ReplyWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -152,6 +153,10 @@ public final class ClusterReplies {
         return text.toString();
     }
 
+    private static void line(StringBuilder text, String name, long value) {
+        text.append(name).append(':').append(value).append("\r\n");
+    }
+
     private static void line(StringBuilder text, String name, Object value) {
         text.append(name).append(':').append(value).append("\r\n");
     }
@@ -161,18 +166,23 @@ public final class ClusterReplies {
             ClusterView view, EndpointType endpoints, ClientPorts ports, ReplyWriter reply) {
         record Range(SlotRange slots, NodeView owner) {}
         List<Range> ranges = new ArrayList<>();
+        Map<NodeId, List<NodeView>> serving = new HashMap<>();
         for (NodeView node : view.nodes().values()) {
             for (SlotRange range : node.slots().ranges()) {
                 ranges.add(new Range(range, node));
+            }
+            NodeId primary = node.primary();
+            if (primary != null
+                    && !node.isPrimary()
+                    && !node.flags().isFailed()
+                    && node.offset() != 0) {
+                serving.computeIfAbsent(primary, _ -> new ArrayList<>()).add(node);
             }
         }
         ranges.sort(Comparator.comparingInt(range -> range.slots.first()));
         reply.array(ranges.size());
         for (Range range : ranges) {
-            List<NodeView> replicas =
-                    replicasOf(view, range.owner.id()).stream()
-                            .filter(replica -> !replica.flags().isFailed() && replica.offset() != 0)
-                            .toList();
+            List<NodeView> replicas = serving.getOrDefault(range.owner.id(), List.of());
             reply.array(3 + replicas.size());
             reply.integer(range.slots.first());
             reply.integer(range.slots.last());

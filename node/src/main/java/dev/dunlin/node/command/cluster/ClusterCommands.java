@@ -21,10 +21,13 @@ import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.ClusterCommand.FailoverMode;
 import dev.dunlin.clusterbus.engine.CommandResult;
+import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.cluster.ClientPorts;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.cluster.ClusterReplies;
+import dev.dunlin.node.cluster.EndpointType;
+import dev.dunlin.node.cluster.TopologyReply;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.Handler;
@@ -107,7 +110,7 @@ public final class ClusterCommands {
                     .reaching(Reach.ALL_DATABASES),
             sub("myid",                   2, ClusterCommands::myId,                LOADING, STALE),
         sub("myshardid",              2, ClusterCommands::myShardId,           LOADING, STALE),
-        sub("nodes",                  2, ClusterCommands::nodes,               LOADING, STALE),
+        sub("nodes",                  2, topology(ClusterCommands::nodes),     LOADING, STALE),
         sub("replicas",               3, ClusterCommands::replicas,            ADMIN, LOADING, STALE, SKIP_AUDIT),
         sub("replicate",             -3, ClusterCommands::replicate,           NO_ASYNC_LOADING, ADMIN, STALE),
         sub("reset",                 -2, ClusterCommands::reset,               ADMIN, STALE, Flag.NOSCRIPT),
@@ -115,11 +118,11 @@ public final class ClusterCommands {
         sub("set-config-epoch",       3, ClusterCommands::setConfigEpoch,      NO_ASYNC_LOADING, ADMIN, STALE),
         sub("setname",                3, ClusterCommands::setName,             NO_ASYNC_LOADING, ADMIN, STALE, Flag.NOSCRIPT),
         sub("setslot",               -4, SetSlotCommand::setSlot,              NO_ASYNC_LOADING, ADMIN, STALE),
-        sub("shards",                 2, ClusterCommands::shards,              LOADING, STALE),
+        sub("shards",                 2, topology(ClusterReplies::shards),     LOADING, STALE),
         sub("slaves",                 3, ClusterCommands::replicas,            ADMIN, LOADING, STALE, SKIP_AUDIT),
         sub("slot-load",             -2, SlotStats::slotLoad,                  ADMIN, STALE, SKIP_AUDIT),
         sub("slot-stats",            -4, SlotStats::slotStats,                 LOADING, STALE),
-        sub("slots",                  2, ClusterCommands::slots,               LOADING, STALE),
+        sub("slots",                  2, topology(ClusterReplies::slots),      LOADING, STALE),
         sub("syncslots",             -3, SlotMigrationCommands::syncSlots,     NO_ASYNC_LOADING, ADMIN, STALE, ALLOW_INTERNAL)
                 .showing(argument -> argument == 2)
                 .auditedIf(args -> args.is(2, "import") || args.is(2, "sync")));
@@ -326,9 +329,9 @@ public final class ClusterCommands {
                         + LostNodeCommands.lastView(ctx));
     }
 
-    private static void nodes(CommandContext ctx, Args args, ReplyWriter reply) {
-        verbatim(
-                reply, ClusterReplies.nodes(LostNodeCommands.withTopology(ctx).view(), ports(ctx)));
+    private static void nodes(
+            ClusterView view, EndpointType endpoints, ClientPorts ports, ReplyWriter reply) {
+        verbatim(reply, ClusterReplies.nodes(view, ports));
     }
 
     private static ClientPorts ports(CommandContext ctx) {
@@ -453,19 +456,11 @@ public final class ClusterCommands {
         execute(ctx, new ClusterCommand.SetName(args.text(2)), reply);
     }
 
-    private static void shards(CommandContext ctx, Args args, ReplyWriter reply) {
-        ClusterReplies.shards(
-                LostNodeCommands.withTopology(ctx).view(),
-                member(ctx).endpointType(),
-                ports(ctx),
-                reply);
-    }
-
-    private static void slots(CommandContext ctx, Args args, ReplyWriter reply) {
-        ClusterReplies.slots(
-                LostNodeCommands.withTopology(ctx).view(),
-                member(ctx).endpointType(),
-                ports(ctx),
-                reply);
+    private static Handler topology(TopologyReply.Encoder encoder) {
+        var latest = new TopologyReply(encoder);
+        return (ctx, _, reply) -> {
+            ClusterMember member = LostNodeCommands.withTopology(ctx);
+            latest.write(member.view(), member.endpointType(), ports(ctx), reply);
+        };
     }
 }
