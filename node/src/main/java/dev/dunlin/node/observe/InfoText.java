@@ -7,13 +7,18 @@ import java.util.Map;
 /// Builds the text of INFO: sections with a title, fields with a name. A feature adds its own fields in a method `writeInfo`.
 public final class InfoText {
     private static final String LINE_END = "\r\n";
-    private static final long KB = 1024;
-    private static final long MB = KB * 1024;
-    private static final long GB = MB * 1024;
-    private static final long TB = GB * 1024;
-    private static final long PB = TB * 1024;
 
-    private final StringBuilder text = new StringBuilder();
+    /// Room for the default sections.
+    private static final int FIRST_CHARS = 8 * 1024;
+
+    /// Below this, the error of a product of doubles is far less than [#TIE_DISTANCE].
+    private static final double SCALED_MAX = 1e12;
+
+    private static final double TIE_DISTANCE = 0.001;
+    private static final String UNITS = "KMGTP";
+    private static final int UNIT_BITS = 10;
+
+    private final StringBuilder text = new StringBuilder(FIRST_CHARS);
 
     public InfoText section(String title) {
         if (!text.isEmpty()) {
@@ -30,8 +35,13 @@ public final class InfoText {
 
     /// Control characters become spaces, because a value may be an operator's text and must stay on its line.
     public InfoText field(String name, String value) {
-        text.append(name).append(':');
-        value.chars().forEach(c -> text.append(c < ' ' ? ' ' : (char) c));
+        text.append(name).append(':').append(value);
+        int start = text.length() - value.length();
+        for (int i = 0; i < value.length(); i++) {
+            if (value.charAt(i) < ' ') {
+                text.setCharAt(start + i, ' ');
+            }
+        }
         text.append(LINE_END);
         return this;
     }
@@ -42,7 +52,8 @@ public final class InfoText {
 
     /// A number with `digits` digits after the point.
     public InfoText field(String name, double value, int digits) {
-        return field(name, fixed(value, digits));
+        appendFixed(text.append(name).append(':'), value, digits).append(LINE_END);
+        return this;
     }
 
     /// Several fields, in the order of the map.
@@ -57,7 +68,9 @@ public final class InfoText {
 
     /// A number of bytes, and under `name_human` the same for people to read.
     public InfoText bytes(String name, long value) {
-        return field(name, value).field(name + "_human", human(value));
+        field(name, value);
+        appendHuman(text.append(name).append("_human:"), value).append(LINE_END);
+        return this;
     }
 
     public InfoText lines(String ready) {
@@ -71,28 +84,39 @@ public final class InfoText {
         return text.endsWith(".0") ? text.substring(0, text.length() - 2) : text;
     }
 
+    /// {@return the number with this many digits after the point, at least one}
     public static String fixed(double value, int digits) {
-        return String.format(Locale.ROOT, "%." + digits + "f", value);
+        return appendFixed(new StringBuilder(), value, digits).toString();
+    }
+
+    private static StringBuilder appendFixed(StringBuilder target, double value, int digits) {
+        long unit = Math.powExact(10L, digits);
+        double scaled = value * unit;
+        long rounded = Math.round(scaled);
+        if (Double.compare(value, 0) < 0
+                || !(scaled < SCALED_MAX)
+                || Math.abs(scaled - rounded) > 0.5 - TIE_DISTANCE) {
+            return target.append(String.format(Locale.ROOT, "%." + digits + "f", value));
+        }
+        int point = target.append(rounded / unit).length();
+        // The added unit keeps the leading zeros, and its digit makes way for the point.
+        target.append(rounded % unit + unit).setCharAt(point, '.');
+        return target;
     }
 
     /// {@return a number of bytes for people to read, as Redis prints it: `1.50M`}
     public static String human(long bytes) {
-        if (bytes < KB) {
-            return bytes + "B";
+        return appendHuman(new StringBuilder(), bytes).toString();
+    }
+
+    private static StringBuilder appendHuman(StringBuilder target, long bytes) {
+        if (bytes < 1 << UNIT_BITS) {
+            return target.append(bytes).append('B');
         }
-        if (bytes < MB) {
-            return fixed((double) bytes / KB, 2) + "K";
-        }
-        if (bytes < GB) {
-            return fixed((double) bytes / MB, 2) + "M";
-        }
-        if (bytes < TB) {
-            return fixed((double) bytes / GB, 2) + "G";
-        }
-        if (bytes < PB) {
-            return fixed((double) bytes / TB, 2) + "T";
-        }
-        return fixed((double) bytes / PB, 2) + "P";
+        int highestBit = Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes);
+        int unit = Math.min(highestBit / UNIT_BITS, UNITS.length());
+        return appendFixed(target, (double) bytes / (1L << (unit * UNIT_BITS)), 2)
+                .append(UNITS.charAt(unit - 1));
     }
 
     @Override

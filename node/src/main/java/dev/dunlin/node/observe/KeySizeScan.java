@@ -12,7 +12,7 @@ import java.util.function.IntConsumer;
 
 /// Counts the sizes of values for INFO keysizes by scanning the keys, so that writes pay nothing for it (ADR 42).
 ///
-/// A small data set is counted at once. For a large one, INFO gets the result of the last complete scan and starts the next, which
+/// A small data set is counted at once, if it has changed. For a large one, INFO gets the result of the last complete scan and starts the next, which
 /// takes a slice at each tick. No scan runs unless somebody asks.
 ///
 /// Thread: owned by the node's loop.
@@ -28,6 +28,9 @@ public final class KeySizeScan {
     /// The databases that the running scan has reached; empty if none runs.
     private List<SizeHistograms> partial = new ArrayList<>();
 
+    /// [Keyspace#changes] when a small data set was last counted.
+    private long changesOfResult = -1;
+
     private int slot;
     private long cursor;
     private int visited;
@@ -39,11 +42,15 @@ public final class KeySizeScan {
 
     /// {@return the histograms of the databases that have keys}
     public List<SizeHistograms> request() {
+        if (keyspace.changes() == changesOfResult) {
+            return result;
+        }
         long keys = 0;
         for (int i = 0; i < keyspace.databases(); i++) {
             keys += keyspace.database(i).size();
         }
         if (keys <= SLICE) {
+            changesOfResult = keyspace.changes();
             partial.clear();
             for (enterDatabase(0); !partial.isEmpty(); enterDatabase(current().number() + 1)) {
                 current().forEach(counter);

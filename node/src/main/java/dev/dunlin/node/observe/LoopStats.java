@@ -23,6 +23,9 @@ public final class LoopStats {
     private long sampledBusyNs;
     private long turnNs;
 
+    /// The busy time that INFO has read since the last tick, or -1. So the sum changes at most once in a tick, as the count of turns does.
+    private long shownBusyNs = -1;
+
     // What CONFIG RESETSTAT has found; INFO counts from there.
     private long turnsBefore;
     private long busyNsBefore;
@@ -37,6 +40,7 @@ public final class LoopStats {
     /// @param turnsSoFar how often the loop has looked at its sockets
     public void sample(long steadyMs, long turnsSoFar) {
         turns = turnsSoFar;
+        shownBusyNs = -1;
         turnRate.sample(turns, steadyMs);
         if (steadyMs - sampledMs >= BUSY_SAMPLE_MS && turns > sampledTurns) {
             long busyNowNs = busyNs.getAsLong();
@@ -55,15 +59,17 @@ public final class LoopStats {
     void reset() {
         turnsBefore = turns;
         busyNsBefore = busyNs.getAsLong();
+        shownBusyNs = -1;
         commandNs = 0;
     }
 
     /// Times are in microseconds, and do not include waiting.
     public void writeInfo(InfoText text) {
+        if (shownBusyNs < 0) {
+            shownBusyNs = busyNs.getAsLong();
+        }
         text.field("eventloop_cycles", turns - turnsBefore)
-                .field(
-                        "eventloop_duration_sum",
-                        (busyNs.getAsLong() - busyNsBefore) / NANOS_PER_MICRO)
+                .field("eventloop_duration_sum", (shownBusyNs - busyNsBefore) / NANOS_PER_MICRO)
                 .field("eventloop_duration_cmd_sum", commandNs / NANOS_PER_MICRO)
                 .field("instantaneous_eventloop_cycles_per_sec", Math.round(turnRate.perSecond()))
                 .field("instantaneous_eventloop_duration_usec", turnNs / NANOS_PER_MICRO);

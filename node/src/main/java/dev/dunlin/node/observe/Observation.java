@@ -33,6 +33,7 @@ public final class Observation {
     private @Nullable HotKeySession hotKeys;
     private long peakBytes;
     private long startupBytes;
+    private long systemBytes;
     private long freeDiskBytes = -1;
     private boolean leftoverDump;
     private boolean warmingUp;
@@ -160,6 +161,14 @@ public final class Observation {
     /// {@return the most memory that was used so far, in bytes}
     public long peakBytes() {
         return peakBytes;
+    }
+
+    /// {@return the machine's memory} It is read once, as in Redis.
+    public long systemBytes() {
+        if (systemBytes == 0) {
+            systemBytes = ProcessStats.systemBytes();
+        }
+        return systemBytes;
     }
 
     public void startupBytes(long bytes) {

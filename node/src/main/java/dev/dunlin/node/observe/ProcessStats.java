@@ -1,27 +1,52 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.observe;
 
+import dev.dunlin.formats.memory.CLibrary;
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.memory.NativeRegion;
 import java.io.File;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/// What the operating system reports about this process, read from `/proc`; zeros where that does not exist.
+/// What the operating system reports about this process, mostly read from `/proc`; zeros where that does not exist.
 ///
-/// Thread: stateless. Each read takes some microseconds.
+/// Thread: any. Each read takes some microseconds.
 public final class ProcessStats {
-    /// Linux reports CPU time in units of 1/100 s on every architecture.
-    private static final double TICKS_PER_SECOND = 100;
-
     private static final String OPEN_FILES = "Max open files";
     private static final Pattern SPACE = Pattern.compile("\\s+");
 
-    // Positions in /proc/<pid>/stat, counted after the name in parentheses.
-    private static final int USER_TICKS = 11;
-    private static final int SYSTEM_TICKS = 12;
+    // For getrusage. Only Linux knows the second.
+    private static final int RUSAGE_SELF = 0;
+    private static final int RUSAGE_THREAD = 1;
+
+    // Offsets in its answer. A time is seconds and microseconds, in 8 bytes each.
+    private static final int USER_TIME = 0;
+    private static final int SYSTEM_TIME = 16;
+
+    /// What only INFO and the metrics need, so that a start does not wait for it.
+    private static final class Lazy {
+        static final CLibrary.Function GETRUSAGE = CLibrary.function("getrusage");
+
+        /// Locked while it is used, because all nodes of the process share it.
+        static final NativeRegion ANSWER = NativeRegion.reserve(NativeRegion.SYSTEM_PAGE_BYTES);
+
+        /// Stays open, because opening it takes longer than reading it. Also locked while it is used.
+        static final @Nullable RandomAccessFile PAGES = open(MEMORY_PAGES);
+
+        private static @Nullable RandomAccessFile open(String file) {
+            try {
+                return new RandomAccessFile(file, "r");
+            } catch (IOException notLinuxOrNoDescriptor) {
+                return null;
+            }
+        }
+    }
 
     /// Seconds of CPU time.
     public record CpuTime(double system, double user) {}
@@ -29,25 +54,23 @@ public final class ProcessStats {
     /// For how long a thread has run, and for how long it was ready to run but had no CPU.
     public record SchedulerTimes(long runningNs, long waitingNs) {}
 
-    private static final Path SCHEDULER_TIMES = Path.of("/proc/thread-self/schedstat");
+    private static final String SCHEDULER_TIMES = "/proc/thread-self/schedstat";
+    private static final String MEMORY_PAGES = "/proc/self/statm";
+
+    /// Enough for three numbers of 64 bits.
+    private static final int HEAD_BYTES = 64;
 
     private ProcessStats() {}
 
     /// {@return bytes of the process that are in memory}
     public static long residentBytes() {
-        List<String> fields = words(Path.of("/proc/self/statm"));
-        return fields.size() > 1
-                ? Long.parseLong(fields.get(1)) * NativeRegion.SYSTEM_PAGE_BYTES
-                : 0;
+        return number(memoryPages(), 1) * NativeRegion.SYSTEM_PAGE_BYTES;
     }
 
     /// {@return the same without mapped files, whose pages the kernel can drop}
     public static long anonymousBytes() {
-        List<String> fields = words(Path.of("/proc/self/statm"));
-        return fields.size() > 2
-                ? (Long.parseLong(fields.get(1)) - Long.parseLong(fields.get(2)))
-                        * NativeRegion.SYSTEM_PAGE_BYTES
-                : 0;
+        byte[] pages = head(MEMORY_PAGES);
+        return (number(pages, 1) - number(pages, 2)) * NativeRegion.SYSTEM_PAGE_BYTES;
     }
 
     /// {@return a number that is above all open file descriptors}
@@ -59,8 +82,7 @@ public final class ProcessStats {
 
     /// {@return the machine's memory in bytes}
     public static long systemBytes() {
-        List<String> fields = words(Path.of("/proc/meminfo"));
-        return fields.size() > 1 ? Long.parseLong(fields.get(1)) * 1024 : 0;
+        return number(head("/proc/meminfo"), 0) * 1024;
     }
 
     /// {@return `ulimit -n`, which the JVM has already raised as far as it may}
@@ -83,12 +105,12 @@ public final class ProcessStats {
 
     /// {@return CPU time of all threads}
     public static CpuTime processCpu() {
-        return cpu(Path.of("/proc/self/stat"));
+        return cpu(RUSAGE_SELF);
     }
 
     /// {@return CPU time of the calling thread}
     public static CpuTime threadCpu() {
-        return cpu(Path.of("/proc/thread-self/stat"));
+        return cpu(RUSAGE_THREAD);
     }
 
     /// {@return for how many nanoseconds the calling thread was runnable: it was running, or
@@ -100,22 +122,65 @@ public final class ProcessStats {
 
     /// {@return the times of the calling thread}
     public static SchedulerTimes threadTimes() {
-        String[] fields = read(SCHEDULER_TIMES).split(" ", -1);
-        return fields.length > 2
-                ? new SchedulerTimes(Long.parseLong(fields[0]), Long.parseLong(fields[1]))
-                : new SchedulerTimes(0, 0);
+        byte[] times = head(SCHEDULER_TIMES);
+        return new SchedulerTimes(number(times, 0), number(times, 1));
     }
 
-    private static CpuTime cpu(Path stat) {
-        String text = read(stat);
-        int nameEnd = text.lastIndexOf(')');
-        if (nameEnd < 0) {
-            return new CpuTime(0, 0);
+    private static CpuTime cpu(int who) {
+        synchronized (Lazy.ANSWER) {
+            long answer = Lazy.ANSWER.address();
+            return (int) Lazy.GETRUSAGE.call(who, answer, 0) == 0
+                    ? new CpuTime(seconds(answer + SYSTEM_TIME), seconds(answer + USER_TIME))
+                    : new CpuTime(0, 0);
         }
-        String[] fields = text.substring(nameEnd + 2).split(" ", -1);
-        return new CpuTime(
-                Long.parseLong(fields[SYSTEM_TICKS]) / TICKS_PER_SECOND,
-                Long.parseLong(fields[USER_TICKS]) / TICKS_PER_SECOND);
+    }
+
+    private static double seconds(long time) {
+        return Memory.getLong(time) + Memory.getInt(time + Long.BYTES) / 1e6;
+    }
+
+    private static byte[] memoryPages() {
+        RandomAccessFile file = Lazy.PAGES;
+        if (file == null) {
+            return head(MEMORY_PAGES);
+        }
+        byte[] head = new byte[HEAD_BYTES];
+        synchronized (file) {
+            try {
+                file.seek(0);
+                int _ = file.read(head);
+                return head;
+            } catch (IOException e) {
+                return head(MEMORY_PAGES);
+            }
+        }
+    }
+
+    /// {@return the first bytes of a file, from one read and filled up with zeros}
+    private static byte[] head(String file) {
+        byte[] head = new byte[HEAD_BYTES];
+        try (var in = new FileInputStream(file)) {
+            int _ = in.read(head);
+            return head;
+        } catch (IOException notLinux) {
+            return new byte[0];
+        }
+    }
+
+    /// {@return one of the numbers in a text, counted from 0; 0 if there are fewer}
+    private static long number(byte[] text, int index) {
+        int found = -1;
+        long number = 0;
+        boolean inNumber = false;
+        for (byte c : text) {
+            boolean isDigit = c >= '0' && c <= '9';
+            found += isDigit && !inNumber ? 1 : 0;
+            inNumber = isDigit;
+            if (isDigit && found == index) {
+                number = number * 10 + (c - '0');
+            }
+        }
+        return number;
     }
 
     private static List<String> words(Path file) {

@@ -28,5 +28,12 @@ class LoopStatsTest {
         assertThat(text.toString().lines())
                 .contains(
                         "eventloop_duration_sum:25000", "instantaneous_eventloop_duration_usec:50");
+
+        stats.writeInfo(text);
+        assertThat(readings).isEqualTo(3);
+        busyNs += 1_000_000;
+        stats.sample(2600, 520);
+        stats.writeInfo(text);
+        assertThat(text.toString().lines()).contains("eventloop_duration_sum:26000");
     }
 }

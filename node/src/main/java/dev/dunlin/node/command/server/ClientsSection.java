@@ -9,8 +9,6 @@ import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.observe.InfoText;
-import java.util.EnumMap;
-import java.util.Map;
 
 /// INFO's section about connections.
 ///
@@ -24,7 +22,9 @@ final class ClientsSection {
         int blocked = 0;
         int withTimeout = 0;
         int subscribed = 0;
-        Map<PortKind, Integer> byPort = new EnumMap<>(PortKind.class);
+        int atPrimaryPort = 0;
+        int atReplicaPort = 0;
+        int atSentinelPort = 0;
         long inputMax = 0;
         long outputMax = 0;
         for (Client client : services.clients()) {
@@ -33,7 +33,9 @@ final class ClientsSection {
             blocked += wait == null ? 0 : 1;
             withTimeout += wait != null && wait.hasTimeout() ? 1 : 0;
             subscribed += client.isSubscribed() ? 1 : 0;
-            byPort.merge(client.port(), 1, Integer::sum);
+            atPrimaryPort += client.port() == PortKind.PRIMARY ? 1 : 0;
+            atReplicaPort += client.port() == PortKind.REPLICA ? 1 : 0;
+            atSentinelPort += client.port() == PortKind.SENTINEL ? 1 : 0;
             inputMax = Math.max(inputMax, client.link().queryBufferBytes());
             outputMax = Math.max(outputMax, client.link().outputBufferBytes());
         }
@@ -57,8 +59,8 @@ final class ClientsSection {
                 .field(
                         "total_blocking_keys_on_nokey",
                         ctx.listeners().blockedKeys().keysAlsoDeleted())
-                .field("primary_port_clients", byPort.getOrDefault(PortKind.PRIMARY, 0))
-                .field("replica_port_clients", byPort.getOrDefault(PortKind.REPLICA, 0))
-                .field("sentinel_port_clients", byPort.getOrDefault(PortKind.SENTINEL, 0));
+                .field("primary_port_clients", atPrimaryPort)
+                .field("replica_port_clients", atReplicaPort)
+                .field("sentinel_port_clients", atSentinelPort);
     }
 }

@@ -22,6 +22,7 @@ import dev.dunlin.store.offheap.Entry;
 import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.regex.Pattern;
 
 /// Writes INFO. Sections, names and their order are those of Redis 7.2, because monitoring tools parse them.
 ///
@@ -32,6 +33,8 @@ import java.util.StringJoiner;
 public final class InfoReport {
     /// How many keys are sampled for the average TTL.
     private static final int TTL_SAMPLES = 20;
+
+    private static final Pattern SEPARATORS = Pattern.compile("[#:\\r\\n]");
 
     private final CommandContext ctx;
     private final NodeServices services;
@@ -126,7 +129,7 @@ public final class InfoReport {
     }
 
     private static void error(InfoText text, String prefix, long count) {
-        text.field("errorstat_" + prefix.replaceAll("[#:\\r\\n]", "_"), "count=" + count);
+        text.field("errorstat_" + SEPARATORS.matcher(prefix).replaceAll("_"), "count=" + count);
     }
 
     private static void calls(InfoText text, Command command) {

@@ -55,7 +55,7 @@ public final class MemorySection {
                 observation.startupBytes(),
                 keyspace.usedBytes(),
                 keyspace.allocator().residentBytes(),
-                ProcessStats.systemBytes(),
+                observation.systemBytes(),
                 services.stats().memoryLimitBytes,
                 services.stats().maxMemoryFittingBytes,
                 max,

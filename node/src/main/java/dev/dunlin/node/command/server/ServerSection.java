@@ -19,6 +19,8 @@ import java.util.Objects;
 final class ServerSection {
     private static final long SECONDS_PER_DAY = 86_400;
     private static final int HZ = 10;
+    private static final String OPERATING_SYSTEM = operatingSystem();
+    private static final String EXECUTABLE = ProcessHandle.current().info().command().orElse("");
 
     private ServerSection() {}
 
@@ -33,7 +35,7 @@ final class ServerSection {
                 .field("redis_git_dirty", 0)
                 .field("redis_build_id", "0")
                 .field("redis_mode", showsCluster ? "cluster" : "standalone")
-                .field("os", operatingSystem())
+                .field("os", OPERATING_SYSTEM)
                 .field("arch_bits", 64)
                 .field("monotonic_clock", "System.nanoTime")
                 .field("multiplexing_api", observation.transport())
@@ -51,7 +53,7 @@ final class ServerSection {
                         "configured_hz",
                         (Integer) settings.get(Objects.requireNonNull(settings.find("hz"))))
                 .field("lru_clock", ctx.keyspace().access().clock())
-                .field("executable", ProcessHandle.current().info().command().orElse(""))
+                .field("executable", EXECUTABLE)
                 .field("config_file", file == null ? "" : file.toString())
                 .field("io_threads_active", 0);
         if (services.shutdown().isUnderWay()) {

@@ -15,6 +15,9 @@ public final class TextGlob {
     }
 
     public boolean matches(String anyCase) {
+        if (pattern.equals("*")) {
+            return true;
+        }
         String name = anyCase.toLowerCase(Locale.ROOT);
         int p = 0;
         int n = 0;
@@ -25,6 +28,9 @@ public final class TextGlob {
                     p < pattern.length() && pattern.charAt(p) != '*' ? one(p, name.charAt(n)) : -1;
             if (p < pattern.length() && pattern.charAt(p) == '*') {
                 star = p++;
+                if (p == pattern.length()) {
+                    return true;
+                }
                 starName = n;
             } else if (next >= 0) {
                 p = next;
