@@ -3,7 +3,7 @@ package dev.dunlin.lua;
 
 import org.jspecify.annotations.Nullable;
 
-/// A function of a script that is too long for a class of the JVM.
+/// A function of a script that was not compiled.
 public final class InterpretedClosure extends Closure {
     private final Routine[] routines;
 

@@ -4,7 +4,7 @@ package dev.dunlin.lua;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Runs what compiled code cannot: coroutines, and scripts that are too long for a class of the JVM (ADR 19).
+/// Runs coroutines, scripts that have not run much yet, and those that are too long for a class of the JVM (ADR 19).
 ///
 /// A call of a Lua function takes a [CallFrame] and none of the JVM's stack, so a coroutine yields by simply returning from here. Builtins
 /// and metamethods are Java calls. What they call in turn cannot yield, as in Lua 5.1.

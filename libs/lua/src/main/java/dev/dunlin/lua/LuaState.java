@@ -63,6 +63,10 @@ public final class LuaState {
 
     private long timedChecks;
     private long stepsLeft = STEPS;
+
+    /// The steps taken so far, and those that are left.
+    private long stepsGranted = STEPS;
+
     private int variables;
     private int builtins;
 
@@ -102,7 +106,7 @@ public final class LuaState {
     private void check(long bytes) {
 
         // If this check fails and the script catches the error, its next step is checked again.
-        stepsLeft = 0;
+        grantSteps(0);
         if (checkDue) {
             checkDue = false;
             timedChecks++;
@@ -112,7 +116,17 @@ public final class LuaState {
         if (!hasRoom(bytes == 0 ? 0 : bytes + SPARE_BYTES)) {
             throw LuaError.noMemory();
         }
-        stepsLeft = STEPS;
+        grantSteps(STEPS);
+    }
+
+    private void grantSteps(int count) {
+        stepsGranted += count - stepsLeft;
+        stepsLeft = count;
+    }
+
+    /// {@return how many steps scripts have taken so far}
+    public long takenSteps() {
+        return stepsGranted - stepsLeft;
     }
 
     /// {@return a count that rises every [#CHECK_MS] while scripts run} A pause of the whole process counts only once.

@@ -6,7 +6,7 @@
 /// library     string, table, math and the others, as [Builtin]s
 /// ```
 ///
-/// Coroutines, and scripts that are too long for a class, run in the [Interpreter] instead.
+/// Coroutines, and scripts that have not run much yet or are too long for a class, run in the [Interpreter] instead.
 ///
 /// `nil` is Java's null, booleans and numbers are `Boolean` and `Double`. Read [LuaFunction] for how calls return several values,
 /// and [LuaState] for how a script is limited.

@@ -30,10 +30,11 @@ public final class Recording {
                     "SET text:##### " + "long-enough-to-be-compressed,".repeat(2),
                     "EVAL " + UsualRequests.SCRIPT + " 2 k{#}# job 1");
 
-    /// The script has another text each time, because compiling has to be warm as well.
+    /// The scripts have another text each time, because parsing and compiling have to be warm as well. The function makes the second one compiled at once.
     private static final List<String> SELDOM =
             List.of(
                     "EVAL " + UsualRequests.SCRIPT + "--#### 2 k{#}# job 1",
+                    "EVAL local\tf=function()end\t" + UsualRequests.SCRIPT + "--#### 2 k{#}# job 1",
                     "LRANGE list 0 -1",
                     "SMEMBERS set",
                     "ZRANGE sorted 0 -1 WITHSCORES",

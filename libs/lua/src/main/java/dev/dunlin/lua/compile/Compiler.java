@@ -18,7 +18,6 @@ import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
 import java.lang.invoke.MethodHandles;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -48,6 +47,14 @@ public final class Compiler {
 
     /// What the JVM keeps on the heap for any class.
     private static final int CLASS_BYTES = 1024;
+
+    /// When a script becomes a class.
+    public enum When {
+        NEVER,
+        /// See [RunLength].
+        MAY_RUN_LONG,
+        ALWAYS
+    }
 
     /// What the class finds when it is initialized, and what it leaves there.
     static final class Start {
@@ -84,16 +91,28 @@ public final class Compiler {
     /// @param name the script's name in error messages
     /// @throws LuaError when the text is not valid, or the heap has no room
     public static Chunk compile(byte[] text, String name, LuaState state) {
-        var source = new Source(text, name, state);
-        return source.parse(functions -> new Compiler(state, source, functions).compile())
-                .orElseGet(() -> interpreted(source, state));
+        return prepare(text, name, state, When.ALWAYS);
     }
 
-    private static Chunk interpreted(Source source, LuaState state) {
-        Routine[] routines = source.routines();
+    /// Same as [#compile], but it may leave the script to the interpreter, which takes a tenth of the time.
+    public static Chunk prepare(byte[] text, String name, LuaState state, When compiles) {
+        var source = new Source(text, name, state);
+        return source.parse(functions ->
+                        compiles == When.ALWAYS
+                                        || (compiles == When.MAY_RUN_LONG
+                                                && RunLength.mayBeLong(functions))
+                                ? new Compiler(state, source, functions).compile()
+                                : Optional.of(interpreted(source.write(functions), state, false)))
+                .orElseGet(() -> interpreted(source.routines(), state, true));
+    }
+
+    private static Chunk interpreted(Routine[] routines, LuaState state, boolean isFinal) {
+        long bytes = 0;
+        for (Routine routine : routines) {
+            bytes += routine.bytes();
+        }
         return new Chunk(
-                new InterpretedClosure(state, 0, LuaFunction.NONE, routines),
-                Arrays.stream(routines).mapToLong(Routine::bytes).sum());
+                new InterpretedClosure(state, 0, LuaFunction.NONE, routines), bytes, isFinal);
     }
 
     /// {@return the script as a class; empty when it does not fit into one}
@@ -128,7 +147,8 @@ public final class Compiler {
                         CLASS_BYTES
                                 + 2L * start.classFile.length
                                 + constants.bytes()
-                                + source.bytes()));
+                                + source.bytes(),
+                        true));
     }
 
     private void write(ClassBuilder type) {

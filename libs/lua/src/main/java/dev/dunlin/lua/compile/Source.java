@@ -5,6 +5,7 @@ import dev.dunlin.lua.LuaError;
 import dev.dunlin.lua.LuaState;
 import dev.dunlin.lua.Routine;
 import java.lang.ref.WeakReference;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -51,14 +52,17 @@ final class Source {
     Routine[] routines() {
         Routine[] routines = written.get();
         if (routines == null) {
-            routines =
-                    parse(functions -> functions.stream().map(this::write).toArray(Routine[]::new));
+            routines = parse(this::write);
             written = new WeakReference<>(routines);
         }
         return routines;
     }
 
-    private Routine write(FunctionBody function) {
-        return new StatementInstructions(function, state).write(name);
+    /// {@return the parsed functions for the interpreter}
+    Routine[] write(List<FunctionBody> functions) {
+        Routine[] routines = new Routine[functions.size()];
+        Arrays.setAll(
+                routines, i -> new StatementInstructions(functions.get(i), state).write(name));
+        return routines;
     }
 }

@@ -4,8 +4,6 @@ package dev.dunlin.node.command.scripting;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.base.HeapBudget;
-import dev.dunlin.lua.LuaFunction;
-import dev.dunlin.lua.compile.Chunk;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.RespError;
 import java.util.HashMap;
@@ -19,19 +17,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Scripts from EVAL are evicted when there are too many or their texts take too much memory,
 /// because some clients send a new text with each call. Scripts from SCRIPT LOAD stay until SCRIPT
-/// FLUSH. Only the most recently used scripts stay compiled.
+/// FLUSH. Their code is in [ScriptCode].
 ///
 /// Thread: owned by the node's loop.
 final class ScriptCache {
     /// How many scripts of EVAL are kept, as in Redis.
     private static final int EVAL_SCRIPTS_MAX = 500;
 
-    private static final int COMPILED_MAX = 1000;
-
     /// The texts of scripts are on the Java heap, which must not fill up.
     private static final long TEXT_BYTES_MAX = HeapBudget.queueBytesMax();
-
-    private static final long COMPILED_BYTES_MAX = TEXT_BYTES_MAX / 2;
 
     /// What a script takes besides its text: its SHA-1, and entries in maps.
     private static final int SCRIPT_BYTES = 256;
@@ -58,8 +52,7 @@ final class ScriptCache {
     /// Scripts that came with EVAL, the one that was used last at the end.
     private final Map<String, Script> fromEval = new LinkedHashMap<>(16, 0.75f, true);
 
-    private final Map<String, Chunk> compiled = new LinkedHashMap<>(16, 0.75f, true);
-    private long compiledBytes;
+    private final ScriptCode code = new ScriptCode(TEXT_BYTES_MAX / 2);
     private long evalBytes;
     private long textBytes;
     private long evicted;
@@ -79,7 +72,7 @@ final class ScriptCache {
     ///
     /// @param keep whether it stays until SCRIPT FLUSH
     /// @throws CommandException when it is not valid, or is to be kept and there is no room
-    Script add(byte[] text, boolean keep, Function<Script, Chunk> compiler) {
+    Script add(byte[] text, boolean keep, Function<Script, ScriptCode.Maker> makers) {
         String sha1 = RedisLibrary.sha1(text);
         Script known = find(sha1);
         if (known != null && (!keep || !fromEval.containsKey(sha1))) {
@@ -95,7 +88,7 @@ final class ScriptCache {
             return known;
         }
         var script = new Script(sha1, text, flags(text));
-        keepCompiled(sha1, compiler.apply(script));
+        code.add(sha1, makers.apply(script));
         scripts.put(sha1, script);
         textBytes += text.length;
         if (!keep) {
@@ -129,22 +122,10 @@ final class ScriptCache {
         Script script = oldest.next();
         oldest.remove();
         scripts.remove(script.sha1);
-        Chunk chunk = compiled.remove(script.sha1);
-        compiledBytes -= chunk == null ? 0 : chunk.bytes();
+        code.remove(script.sha1);
         textBytes -= script.text.length;
         evalBytes -= bytesOf(script.text);
         evicted++;
-    }
-
-    private void keepCompiled(String sha1, Chunk chunk) {
-        compiledBytes += chunk.bytes();
-        Iterator<Chunk> oldest = compiled.values().iterator();
-        while (oldest.hasNext()
-                && (compiled.size() >= COMPILED_MAX || compiledBytes > COMPILED_BYTES_MAX)) {
-            compiledBytes -= oldest.next().bytes();
-            oldest.remove();
-        }
-        compiled.put(sha1, chunk);
     }
 
     /// {@return the flags in the first line of a script}
@@ -165,23 +146,17 @@ final class ScriptCache {
         return ScriptFlags.parse(new String(text, 0, end, ISO_8859_1));
     }
 
-    /// {@return a function that runs the script}
-    LuaFunction code(Script script, Function<Script, Chunk> compiler) {
-        Chunk chunk = compiled.get(script.sha1);
-        if (chunk == null) {
-            chunk = compiler.apply(script);
-            keepCompiled(script.sha1, chunk);
-        }
-        return chunk.code();
+    /// {@return the code for the next run of a script}
+    ScriptCode.Entry code(Script script, ScriptCode.Maker maker) {
+        return code.of(script.sha1, maker);
     }
 
     void clear() {
         scripts.clear();
         fromEval.clear();
-        compiled.clear();
+        code.clear();
         textBytes = 0;
         evalBytes = 0;
-        compiledBytes = 0;
     }
 
     int size() {

@@ -21,7 +21,6 @@ import dev.dunlin.lua.LuaError;
 import dev.dunlin.lua.LuaFunction;
 import dev.dunlin.lua.LuaState;
 import dev.dunlin.lua.LuaString;
-import dev.dunlin.lua.compile.Chunk;
 import dev.dunlin.lua.compile.Compiler;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
@@ -136,7 +135,8 @@ public final class ScriptCommands {
             int firstArgument = 3 + keyCount(args, RespError.NOT_AN_INTEGER);
             LuaState environment = state(ctx);
             Script script = bySha1 ? require(args, 1) : add(ctx, args, 1, false);
-            LuaFunction code = cache.code(script, known -> compile(ctx, known));
+            ScriptCode.Entry code = code(ctx, script);
+            long stepsBefore = environment.takenSteps();
             // The table of global variables is read-only for scripts, but not for the node.
             try {
                 environment.globals.set(
@@ -145,8 +145,11 @@ public final class ScriptCommands {
                         ARGV, RedisLibrary.table(environment, args, firstArgument, args.count()));
                 var run = new ScriptRun(script.sha1(), false, script.flags(), readOnly, List.of());
                 run.declareKeys(args, firstArgument);
-                scripting.runner(ctx).run(environment, run, code, LuaFunction.NONE, reply);
+                scripting
+                        .runner(ctx)
+                        .run(environment, run, code.function(), LuaFunction.NONE, reply);
             } finally {
+                code.countRun(environment.takenSteps() - stepsBefore);
                 // Long arguments must not stay on the heap. Nil would let other keys take their
                 // place.
                 environment.globals.set(KEYS, false);
@@ -157,26 +160,42 @@ public final class ScriptCommands {
 
     private Script add(CommandContext ctx, Args args, int argument, boolean keep) {
         ScriptCache.requireLength(args.bytes(argument));
-        Script script = cache.add(args.copy(argument), keep, added -> compile(ctx, added));
-        count(ctx);
-        return script;
+        try {
+            Script script = cache.add(args.copy(argument), keep, added -> maker(ctx, added));
+            count(ctx);
+            return script;
+        } catch (LuaError e) {
+            throw cannotCompile(e);
+        }
     }
 
-    private Chunk compile(CommandContext ctx, Script script) {
-        LuaState environment = state(ctx);
+    private ScriptCode.Entry code(CommandContext ctx, Script script) {
         try {
+            return cache.code(script, maker(ctx, script));
+        } catch (LuaError e) {
+            throw cannotCompile(e);
+        }
+    }
+
+    private ScriptCode.Maker maker(CommandContext ctx, Script script) {
+        return compiles -> {
+            LuaState environment = state(ctx);
             return scripting
                     .runner(ctx)
                     .watch(
                             environment,
                             ScriptRun.withoutCommands(script.sha1(), false),
-                            () -> Compiler.compile(script.text(), SOURCE_NAME, environment));
-        } catch (LuaError e) {
-            throw new CommandException(
-                    RespError.ofBytes(
-                            "ERR Error compiling script (new function): "
-                                    + RedisLibrary.errorText(e.value())));
-        }
+                            () ->
+                                    Compiler.prepare(
+                                            script.text(), SOURCE_NAME, environment, compiles));
+        };
+    }
+
+    private static CommandException cannotCompile(LuaError e) {
+        return new CommandException(
+                RespError.ofBytes(
+                        "ERR Error compiling script (new function): "
+                                + RedisLibrary.errorText(e.value())));
     }
 
     /// {@return how many keys the command names}
