@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.formats.number.ScoreText;
+import dev.dunlin.formats.number.Wide;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -26,7 +27,6 @@ public final class DoubleText {
     private static final double PLAIN_MAX = 1e17;
 
     private static final double PLAIN_MIN = 1e-4;
-    private static final long TEN_TO_17 = 100_000_000_000_000_000L;
     private static final int SIGNIFICAND_BITS = 52;
     private static final int EXPONENT_BIAS = 1023 + SIGNIFICAND_BITS;
     private static final byte[] NAN = {'n', 'a', 'n'};
@@ -82,7 +82,7 @@ public final class DoubleText {
         // Leading zeros do not count among the seventeen digits.
         int places = whole > 0 ? DIGITS - digits(whole) : DIGITS + leadingZeros(size);
         long scaled = scaled(fraction, places);
-        if (places < 19 && scaled == pow10(places)) {
+        if (places < 19 && scaled == Wide.powerOfTen(places)) {
             return ScoreText.putDigits(whole + 1, digits(whole + 1), target, at);
         }
         at = ScoreText.putDigits(whole, digits(whole), target, at);
@@ -107,33 +107,15 @@ public final class DoubleText {
         long significand = (bits & ((1L << SIGNIFICAND_BITS) - 1)) | 1L << SIGNIFICAND_BITS;
         int shift = EXPONENT_BIAS - (int) (bits >>> SIGNIFICAND_BITS);
         // 53 bits by at most 10^20 are less than 2^120.
-        long factor = pow10(Math.min(places, DIGITS));
+        long factor = Wide.powerOfTen(Math.min(places, DIGITS));
         long high = Math.multiplyHigh(significand, factor);
         long low = significand * factor;
         if (places > DIGITS) {
-            long more = pow10(places - DIGITS);
+            long more = Wide.powerOfTen(places - DIGITS);
             high = high * more + Math.unsignedMultiplyHigh(low, more);
             low *= more;
         }
-        return shiftRounded(high, low, shift);
-    }
-
-    /// {@return a number of 128 bits divided by a power of two, rounded to the nearest, ties to even}
-    private static long shiftRounded(long high, long low, int shift) {
-        if (shift == 0) {
-            return low;
-        }
-        if (shift >= 128) {
-            return 0;
-        }
-        long quotient = shift < 64 ? high << (64 - shift) | low >>> shift : high >>> (shift - 64);
-        int halfBit = shift - 1;
-        boolean half = ((halfBit < 64 ? low >>> halfBit : high >>> (halfBit - 64)) & 1) != 0;
-        boolean rest =
-                halfBit < 64
-                        ? (low & ((1L << halfBit) - 1)) != 0
-                        : low != 0 || (high & ((1L << (halfBit - 64)) - 1)) != 0;
-        return half && (rest || (quotient & 1) != 0) ? quotient + 1 : quotient;
+        return Wide.shiftRounded(high, low, shift);
     }
 
     private static int writeScientific(double value, byte[] target) {
@@ -161,13 +143,5 @@ public final class DoubleText {
 
     private static int digits(long number) {
         return Decimal.length(number);
-    }
-
-    private static long pow10(int exponent) {
-        long power = exponent >= DIGITS ? TEN_TO_17 : 1;
-        for (int i = exponent >= DIGITS ? DIGITS : 0; i < exponent; i++) {
-            power *= 10;
-        }
-        return power;
     }
 }

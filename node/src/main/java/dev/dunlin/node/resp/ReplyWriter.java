@@ -55,6 +55,9 @@ public final class ReplyWriter {
     /// Room for a type byte, a 64-bit number and a line end.
     private static final int NUMBER_BYTES_MAX = 24;
 
+    /// The first number that [#putShortHeader] cannot write.
+    private static final int SHORT_HEADER_END = 100;
+
     private static final byte[] QUEUED = bytes("+QUEUED\r\n");
     private static final byte[] PONG = bytes("+PONG\r\n");
     private static final byte[] NIL2 = bytes("$-1\r\n");
@@ -471,9 +474,20 @@ public final class ReplyWriter {
     public void bulk(long address, int bytes) {
         // Header and value share one buffer, which is cheaper to send than two.
         ensure(bytes + NUMBER_BYTES_MAX + 2L);
+        if (bytes >= SHORT_HEADER_END) {
+            longBulk(address, bytes);
+            return;
+        }
+        long value = putShortHeader(at, '$', bytes);
+        Memory.copy(address, value, bytes);
+        Memory.putShort(value + bytes, (short) CRLF);
+        at = value + bytes + 2;
+    }
+
+    private void longBulk(long address, int bytes) {
         boolean first =
                 bytes >= SHORTCUT_BYTES_MIN && at == start && finished.isEmpty() && !dropping;
-        header('$', bytes);
+        putHeader('$', bytes);
         long sent = first ? shortcut.send(start, (int) (at - start), address, bytes) : 0;
         if (sent > 0) {
             sentBytes = sent;
@@ -558,25 +572,29 @@ public final class ReplyWriter {
 
     /// A number as a bulk string, which is how hashes and strings store it.
     public void bulkLong(long value) {
-        int digits = Decimal.length(value);
         ensure(NUMBER_BYTES_MAX * 2);
-        put('$');
-        at = Decimal.write(at, digits);
-        crlf();
+        putHeader('$', Decimal.length(value));
         at = Decimal.write(at, value);
         crlf();
     }
 
     /// A double in RESP3, its text as a bulk string in RESP2, see [ScoreText].
     public void number(double value) {
+        // The text of -0 has a sign, which an integer would lose.
+        if (value != 0 && ScoreText.isInteger(value)) {
+            if (resp3) {
+                header(',', (long) value);
+            } else {
+                bulkLong((long) value);
+            }
+            return;
+        }
         int bytes = ScoreText.write(value, digits);
         ensure(bytes + NUMBER_BYTES_MAX);
         if (resp3) {
             put(',');
         } else {
-            put('$');
-            at = Decimal.write(at, bytes);
-            crlf();
+            putHeader('$', bytes);
         }
         Memory.copyIn(digits, 0, at, bytes);
         at += bytes;
@@ -679,19 +697,29 @@ public final class ReplyWriter {
 
     private void header(char type, long value) {
         ensure(NUMBER_BYTES_MAX);
-        if (value >= 0 && value < 10) {
-            Memory.putInt(at, type | ('0' + (int) value) << 8 | CRLF << 16);
-            at += 4;
-        } else if (value >= 0 && value < 100) {
-            Memory.putLong(
-                    at,
-                    type | ('0' + value / 10) << 8 | ('0' + value % 10) << 16 | (long) CRLF << 24);
-            at += 5;
+        putHeader(type, value);
+    }
+
+    private void putHeader(char type, long value) {
+        if (value >= 0 && value < SHORT_HEADER_END) {
+            at = putShortHeader(at, type, (int) value);
         } else {
             put(type);
             at = Decimal.write(at, value);
             crlf();
         }
+    }
+
+    /// Writes a header with one or two digits as one word. {@return the address after it}
+    private static long putShortHeader(long address, char type, int value) {
+        if (value < 10) {
+            Memory.putInt(address, type | ('0' + value) << 8 | CRLF << 16);
+            return address + 4;
+        }
+        Memory.putLong(
+                address,
+                type | ('0' + value / 10) << 8 | ('0' + value % 10) << 16 | (long) CRLF << 24);
+        return address + 5;
     }
 
     private void put(char c) {

@@ -13,6 +13,11 @@ public final class Decimal {
 
     private static final long MIN_LAST_DIGIT_RANGE = Long.MAX_VALUE / 10;
 
+    /// Digits are written in groups of eight, which fill a word.
+    static final long GROUP = 100_000_000;
+
+    static final long ZEROS = 0x3030_3030_3030_3030L;
+
     private Decimal() {}
 
     /// {@return how many characters `value` has}
@@ -20,37 +25,70 @@ public final class Decimal {
         if (value < 0) {
             return value == Long.MIN_VALUE ? 20 : 1 + length(-value);
         }
-        int digits = 1;
-        long bound = 10;
-        while (digits < 19 && value >= bound) {
-            digits++;
-            bound *= 10;
-        }
-        return digits;
+        // 1233 / 4096 is the logarithm of 2, so this is the number of digits or one less.
+        int digits = ((Long.SIZE - Long.numberOfLeadingZeros(value | 1)) * 1233) >>> 12;
+        return (value | 1) >= Wide.powerOfTen(digits) ? digits + 1 : digits;
     }
 
-    /// Writes `value` at `address`.
+    /// Writes `value` at `address`, and nothing after it.
     ///
     /// @return the address after its last character
     public static long write(long address, long value) {
-        long end = address + length(value);
-        long at = end;
-        long rest = value;
-        if (rest >= 0) {
-            do {
-                long next = rest / 10;
-                Memory.putByte(--at, (byte) ('0' + (rest - next * 10)));
-                rest = next;
-            } while (rest != 0);
-            return end;
+        if (value >= 0 && value < GROUP) {
+            return writeFirstGroup(address, value);
         }
-        do {
-            long next = rest / 10;
-            Memory.putByte(--at, (byte) ('0' - (rest - next * 10)));
-            rest = next;
-        } while (rest != 0);
-        Memory.putByte(--at, (byte) '-');
+        long at = address;
+        if (value < 0) {
+            Memory.putByte(at++, (byte) '-');
+        }
+        // Divided first, because the smallest long has no absolute value.
+        long upper = Math.abs(value / GROUP);
+        long last = Math.abs(value % GROUP);
+        if (upper == 0) {
+            return writeFirstGroup(at, last);
+        }
+        if (upper < GROUP) {
+            at = writeFirstGroup(at, upper);
+        } else {
+            at = writeGroup(writeFirstGroup(at, upper / GROUP), upper % GROUP);
+        }
+        return writeGroup(at, last);
+    }
+
+    private static long writeGroup(long address, long group) {
+        Memory.putLong(address, spread(group) + ZEROS);
+        return address + Long.BYTES;
+    }
+
+    /// Writes a group without its leading zeros, in two parts that may overlap.
+    private static long writeFirstGroup(long address, long group) {
+        if (group < 10) {
+            Memory.putByte(address, (byte) ('0' + group));
+            return address + 1;
+        }
+        long digits = spread(group);
+        int zeros = Long.numberOfTrailingZeros(digits) / Byte.SIZE;
+        long text = digits + ZEROS;
+        long end = address + Long.BYTES - zeros;
+        if (zeros <= Integer.BYTES) {
+            Memory.putInt(address, (int) (text >>> (zeros * Byte.SIZE)));
+            Memory.putInt(end - Integer.BYTES, (int) (text >>> 32));
+        } else {
+            Memory.putShort(address, (short) (text >>> (zeros * Byte.SIZE)));
+            Memory.putShort(end - Short.BYTES, (short) (text >>> 48));
+        }
         return end;
+    }
+
+    /// {@return the eight digits of a group, one in each byte, the first in the lowest}
+    ///
+    /// It halves all parts at once. The multiplications and shifts divide by 100 and by 10.
+    static long spread(long group) {
+        long fours = group / 10_000 | (group % 10_000) << 32;
+        long hundreds = ((fours * 10_486) >>> 20) & 0x7F_0000_007FL;
+        long twos = hundreds | (fours - hundreds * 100) << 16;
+        long tens = ((twos * 103) >>> 10) & 0xF_000F_000F_000FL;
+        return tens | (twos - tens * 10) << 8;
     }
 
     /// {@return whether the bytes are the canonical text of a 64-bit integer: no sign but `-`, no leading zero, no space}

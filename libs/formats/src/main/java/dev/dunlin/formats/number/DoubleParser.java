@@ -18,45 +18,84 @@ public final class DoubleParser {
     private static final Pattern HEXADECIMAL =
             Pattern.compile("([-+]?0x(?:[0-9a-f]+\\.?[0-9a-f]*|\\.[0-9a-f]+))(p[-+]?[0-9]+)?");
 
-    /// Powers of ten that a double can represent exactly.
-    private static final double[] POWERS = {
-        1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15
-    };
+    /// A double can represent each integer of so many digits.
+    private static final int EXACT_DIGITS = 15;
+
+    private static final long INF = 'i' | 'n' << 8 | 'f' << 16;
 
     /// A longer text is not a number. No double needs more than 1,100 digits.
     private static final int TEXT_BYTES_MAX = 64 << 10;
 
     private DoubleParser() {}
 
-    /// Reads a decimal of up to fifteen digits without an exponent, which is what most numbers are, and allocates nothing. Both
-    /// the digits as an integer and the power of ten are exact, so their quotient is the nearest double.
+    /// Reads `inf`, or a decimal without an exponent that has up to eighteen digits on each side of the point. That is what most numbers are,
+    /// and it allocates nothing.
     ///
     /// @return NaN when the text is anything else
     public static double parseShort(long address, int bytes) {
-        if (bytes == 0 || bytes > POWERS.length + 1) {
+        if (bytes == 0) {
             return Double.NaN;
         }
         int first = Memory.getByte(address);
-        int at = first == '-' || first == '+' ? 1 : 0;
+        int sign = first == '-' || first == '+' ? 1 : 0;
+        double size = parseUnsigned(address + sign, bytes - sign);
+        return first == '-' ? -size : size;
+    }
+
+    private static double parseUnsigned(long address, int bytes) {
+        if (bytes > 2 * Wide.PLACES_MAX + 1) {
+            return Double.NaN;
+        }
+        long whole = 0;
         long number = 0;
-        int digits = 0;
         int point = -1;
-        for (; at < bytes; at++) {
+        for (int at = 0; at < bytes; at++) {
             int c = Memory.getByte(address + at);
             if (c >= '0' && c <= '9') {
                 number = number * 10 + (c - '0');
-                digits++;
             } else if (c == '.' && point < 0) {
-                point = digits;
+                point = at;
+                whole = number;
+                number = 0;
             } else {
-                return Double.NaN;
+                return bytes == 3 && Memory.getPrefix(address, bytes) == INF
+                        ? Double.POSITIVE_INFINITY
+                        : Double.NaN;
             }
         }
-        if (digits == 0 || digits >= POWERS.length) {
+        if (point < 0) {
+            return bytes == 0 || bytes > Wide.PLACES_MAX ? Double.NaN : (double) number;
+        }
+        int places = bytes - point - 1;
+        if (bytes == 1 || point > Wide.PLACES_MAX || places > Wide.PLACES_MAX) {
             return Double.NaN;
         }
-        double value = point < 0 ? number : number / POWERS[digits - point];
-        return first == '-' ? -value : value;
+        if (point + places > EXACT_DIGITS) {
+            return nearest(whole, number, places);
+        }
+        // Both are exact, so their quotient is the nearest double.
+        long unit = Wide.powerOfTen(places);
+        return (double) (whole * unit + number) / unit;
+    }
+
+    /// {@return the double that is nearest to `whole + decimals / 10^places`}
+    private static double nearest(long whole, long decimals, int places) {
+        long high = whole;
+        long low = Wide.fraction(decimals, places);
+        int exponent = -Long.SIZE;
+        if (high == 0) {
+            high = low;
+            low = Wide.fraction(Wide.remainder(high, places), places);
+            exponent -= Long.SIZE;
+        }
+        // The conversion rounds 63 bits. The last of them stands for all that follow.
+        int shift = Long.SIZE + 1 - Long.numberOfLeadingZeros(high);
+        boolean more =
+                Wide.remainder(low, places) != 0
+                        || Long.numberOfTrailingZeros(low) < Math.min(shift, Long.SIZE)
+                        || (shift > Long.SIZE && (high & 1) != 0);
+        return Math.scalb(
+                (double) (Wide.shift(high, low, shift) | (more ? 1 : 0)), exponent + shift);
     }
 
     /// Reads a score, a weight or a coordinate. There must be no space around it, and it must not be too large or too small for a

@@ -14,7 +14,7 @@ import java.util.Arrays;
 /// 1.5e-7       all others; exponents have a sign and no leading zeros
 /// ```
 ///
-/// Numbers of up to fifteen digits, up to eleven of them after the point, are written without allocating anything.
+/// Numbers from 2^-23 to 2^62 are written without allocating anything.
 ///
 /// Thread: stateless.
 public final class ScoreText {
@@ -24,12 +24,11 @@ public final class ScoreText {
     /// Whole numbers up to this size are written as integers, without an exponent.
     private static final double INTEGER_MAX = 0x1p62;
 
-    /// Decimal numbers of fewer than sixteen digits are all different doubles, so the first one that matches is the right one.
-    private static final double EXACT_MAX = 1e15;
+    /// From here on, [#writeFraction] can calculate with 128 bits.
+    private static final double FRACTION_MIN = 0x1p-23;
 
-    private static final double[] POWERS = {
-        1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11
-    };
+    private static final int SIGNIFICAND_BITS = 52;
+    private static final long FIRST_BIT = 1L << SIGNIFICAND_BITS;
 
     /// A number is written without an exponent if this takes at most this many additional zeros, or fewer decimals than this.
     private static final int ZEROS_MAX = 7;
@@ -69,30 +68,53 @@ public final class ScoreText {
         if (isInteger(size)) {
             return putDigits((long) size, Decimal.length((long) size), target, at);
         }
-        for (int places = 1; places < POWERS.length; places++) {
-            double scaled = size * POWERS[places];
-            if (scaled >= EXACT_MAX) {
-                break;
-            }
-            // The quotient of two exact doubles is rounded only
-            // once, as it is when the text is read.
-            if (scaled == (long) scaled && scaled / POWERS[places] == size) {
-                return writeShortest((long) scaled, -places, target, at);
-            }
-        }
-        return writeParsed(Double.toString(size), target, at);
+        return size >= FRACTION_MIN && size < INTEGER_MAX
+                ? writeFraction(size, target, at)
+                : writeParsed(Double.toString(size), target, at);
     }
 
-    /// Writes `digits * 10^exponent` without zeros at its end. There are some when a product with fewer places was no whole number only
-    /// because it was rounded: 8.37 * 100 is a little less than 837.
-    private static int writeShortest(long digits, int exponent, byte[] target, int from) {
+    /// Scales a number that is not whole by a power of ten, so that it is between 1 and 10 away from the next double. The range of numbers that
+    /// are read as this double then contains an integer, and at most one multiple of ten. If there is one, it has the fewest digits. Otherwise
+    /// all have equally many, and the nearest is taken.
+    private static int writeFraction(double size, byte[] target, int from) {
+        long significand = (Double.doubleToRawLongBits(size) & (FIRST_BIT - 1)) | FIRST_BIT;
+        int bits = SIGNIFICAND_BITS - Math.getExponent(size);
+        int places = ((bits * 1233) >>> 12) + 1;
+        // 10^places / 2^bits is factor / 2^shift.
+        int most = Math.min(places, Wide.PLACES_MAX);
+        long factor = powerOfFive(most) * powerOfFive(places - most);
+        int shift = bits - places;
+        // Below a power of two, doubles are twice as dense. Neither end is an integer.
+        long lower =
+                Wide.product(
+                        4 * significand - (significand == FIRST_BIT ? 1 : 2), factor, shift + 2);
+        long tens = Wide.product(4 * significand + 2, factor, shift + 2) / 10;
+        return tens * 10 > lower
+                ? writeTrimmed(tens, 1 - places, target, from)
+                : write(Wide.roundedProduct(significand, factor, shift), -places, target, from);
+    }
+
+    private static long powerOfFive(int exponent) {
+        return Wide.powerOfTen(exponent) >>> exponent;
+    }
+
+    /// Writes `digits * 10^exponent` without the zeros at its end, of which there may be fifteen.
+    private static int writeTrimmed(long digits, int exponent, byte[] target, int from) {
         long rest = digits;
-        int places = exponent;
+        int power = exponent;
+        if (rest % 100_000_000 == 0) {
+            rest /= 100_000_000;
+            power += 8;
+        }
+        if (rest % 10_000 == 0) {
+            rest /= 10_000;
+            power += 4;
+        }
         while (rest % 10 == 0) {
             rest /= 10;
-            places++;
+            power++;
         }
-        return write(rest, places, target, from);
+        return write(rest, power, target, from);
     }
 
     /// Takes apart the text that Java writes, which is the shortest.
@@ -155,21 +177,24 @@ public final class ScoreText {
             at = putZeros(places - count, target, at);
             return putDigits(digits, count, target, at);
         }
-        long power = 1;
-        for (int i = 0; i < places; i++) {
-            power *= 10;
+        int end = putDigits(digits, count, target, at + 1);
+        for (; at < end - places - 1; at++) {
+            target[at] = target[at + 1];
         }
-        at = putDigits(digits / power, count - places, target, at);
-        target[at++] = '.';
-        return putDigits(digits % power, places, target, at);
+        target[at] = '.';
+        return end;
     }
 
-    /// Writes the last `count` digits of a number. {@return the index after them}
+    /// Writes the last `count` digits of a number that is not negative. {@return the index after them}
     public static int putDigits(long number, int count, byte[] target, int from) {
         long rest = number;
-        for (int at = from + count - 1; at >= from; at--) {
-            target[at] = (byte) ('0' + rest % 10);
-            rest /= 10;
+        for (int end = from + count; end > from; end -= Long.BYTES) {
+            long text = Decimal.spread(rest % Decimal.GROUP) + Decimal.ZEROS;
+            rest /= Decimal.GROUP;
+            for (int at = end - 1; at >= Math.max(from, end - Long.BYTES); at--) {
+                target[at] = (byte) (text >>> 56);
+                text <<= Byte.SIZE;
+            }
         }
         return from + count;
     }

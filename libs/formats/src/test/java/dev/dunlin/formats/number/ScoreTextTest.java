@@ -52,11 +52,18 @@ class ScoreTextTest {
         var random = new SplittableRandom(7);
         for (int i = 0; i < NUMBERS; i++) {
             double score =
-                    switch (i % 5) {
+                    switch (i % 7) {
                         case 0 -> Double.longBitsToDouble(random.nextLong());
                         case 1 -> random.nextInt(1_000_000) / 1000.0;
                         case 2 -> Math.pow(10, random.nextInt(24) - 6) * random.nextDouble();
                         case 3 -> random.nextLong(1L << 53) / Math.pow(10, random.nextInt(12));
+                        case 4 ->
+                                Math.scalb(1.0, random.nextInt(-30, 60))
+                                        * (1 + random.nextInt(-2, 3) * 0x1p-53);
+                        case 5 ->
+                                Math.scalb(
+                                        (double) random.nextLong(1L << random.nextInt(1, 54)),
+                                        -random.nextInt(80));
                         default -> random.nextLong() / 1024.0;
                     };
             if (Double.isFinite(score)) {

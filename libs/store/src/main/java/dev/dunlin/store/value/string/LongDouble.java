@@ -3,7 +3,9 @@ package dev.dunlin.store.value.string;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.math.BigDecimal;
+import dev.dunlin.formats.number.Decimal;
+import dev.dunlin.formats.number.ScoreText;
+import dev.dunlin.formats.number.Wide;
 import java.math.BigInteger;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -12,29 +14,25 @@ import org.jspecify.annotations.Nullable;
 /// text.
 ///
 /// ```
-/// value = significand * 2^exponent        significand: 64 bits with its sign; rounded to nearest, ties to even
+/// value = ±magnitude * 2^exponent        magnitude: 64 bits; rounded to nearest, ties to even
 /// ```
 ///
 /// It reads what `strtold` reads (decimal, hexadecimal, `inf`), up to the length that Redis accepts, and prints like `%.17Lf`
 /// without the zeros at the end.
 ///
-/// @param significand of at most 64 bits; 0 for infinities
+/// @param magnitude unsigned, with its highest bit set; 0 for zero and infinities
 /// @param exponent of two
 /// @param infinity 1 or -1 for an infinity, 2 for NaN, otherwise 0
-public record LongDouble(BigInteger significand, int exponent, int infinity) {
-    public static final LongDouble ZERO = new LongDouble(BigInteger.ZERO, 0, 0);
+public record LongDouble(boolean negative, long magnitude, int exponent, int infinity) {
+    public static final LongDouble ZERO = new LongDouble(false, 0, 0, 0);
 
-    private static final LongDouble NOT_A_NUMBER = new LongDouble(BigInteger.ZERO, 0, 2);
+    private static final LongDouble NOT_A_NUMBER = new LongDouble(false, 0, 0, 2);
     private static final int SIGNIFICAND_BITS = 64;
     private static final int EXPONENT_MIN = -16445;
     private static final int EXPONENT_MAX = 16384 - SIGNIFICAND_BITS;
 
     /// The largest finite number.
-    public static final LongDouble MAX =
-            new LongDouble(
-                    BigInteger.ONE.shiftLeft(SIGNIFICAND_BITS).subtract(BigInteger.ONE),
-                    EXPONENT_MAX,
-                    0);
+    public static final LongDouble MAX = new LongDouble(false, -1, EXPONENT_MAX, 0);
 
     /// The longest text that Redis accepts.
     private static final int TEXT_BYTES_MAX = 5 * 1024 - 1;
@@ -44,13 +42,52 @@ public record LongDouble(BigInteger significand, int exponent, int infinity) {
     private static final long DECIMAL_EXPONENT_MAX = 20_000;
 
     private static final int FRACTION_DIGITS = 17;
-    private static final BigInteger FRACTION = BigInteger.TEN.pow(FRACTION_DIGITS);
 
     /// {@return the number in the text, or null when Redis would not accept it}
     public static @Nullable LongDouble parse(byte[] text) {
         if (text.length == 0 || text.length > TEXT_BYTES_MAX) {
             return null;
         }
+        LongDouble plain = parsePlain(text);
+        return plain != null ? plain : parseAny(text);
+    }
+
+    /// {@return a decimal without an exponent that has up to eighteen digits on each side of the point; null for any other text}
+    private static @Nullable LongDouble parsePlain(byte[] text) {
+        boolean negative = text[0] == '-';
+        int start = negative ? 1 : 0;
+        int point = start;
+        long whole = 0;
+        for (; point < text.length && isDigit(text[point]); point++) {
+            whole = whole * 10 + (text[point] - '0');
+        }
+        int end = point < text.length && text[point] == '.' ? point + 1 : point;
+        int places = text.length - end;
+        long decimals = 0;
+        for (; end < text.length && isDigit(text[end]); end++) {
+            decimals = decimals * 10 + (text[end] - '0');
+        }
+        if (end < text.length
+                || point - start + places == 0
+                || Math.max(point - start, places) > Wide.PLACES_MAX) {
+            return null;
+        }
+        long high = whole;
+        long low = Wide.fraction(decimals, places);
+        int power = -Long.SIZE;
+        if (high == 0) {
+            high = low;
+            low = Wide.fraction(Wide.remainder(high, places), places);
+            power -= Long.SIZE;
+        }
+        return rounded(negative, high, low, Wide.remainder(low, places) != 0, power);
+    }
+
+    private static boolean isDigit(byte c) {
+        return c >= '0' && c <= '9';
+    }
+
+    private static @Nullable LongDouble parseAny(byte[] text) {
         String word = new String(text, ISO_8859_1).toLowerCase(Locale.ROOT);
         boolean negative = word.startsWith("-");
         String digits = negative || word.startsWith("+") ? word.substring(1) : word;
@@ -117,7 +154,7 @@ public record LongDouble(BigInteger significand, int exponent, int infinity) {
 
     /// {@return the value, or null when it has become infinite or zero by being read}
     private static @Nullable LongDouble inRange(LongDouble value) {
-        return value.infinity != 0 || value.significand.signum() == 0 ? null : value;
+        return value.infinity != 0 || value.magnitude == 0 ? null : value;
     }
 
     /// {@return a decimal exponent, limited to a value that is certainly too large; null when the text is not a number}
@@ -155,17 +192,25 @@ public record LongDouble(BigInteger significand, int exponent, int infinity) {
         return Math.abs(infinity) == 1;
     }
 
+    /// {@return the magnitude with its sign}
+    public BigInteger significand() {
+        BigInteger size = BigInteger.valueOf(magnitude & Long.MAX_VALUE);
+        size = magnitude == 0 ? size : size.setBit(SIGNIFICAND_BITS - 1);
+        return negative ? size.negate() : size;
+    }
+
     /// {@return the number with the other sign}
     public LongDouble negate() {
-        return isInfinite()
-                ? infinite(infinity > 0)
-                : new LongDouble(significand.negate(), exponent, infinity);
+        if (isInfinite()) {
+            return infinite(infinity > 0);
+        }
+        return magnitude == 0 ? this : new LongDouble(!negative, magnitude, exponent, 0);
     }
 
     /// {@return whether this is the greater number; false if either is NaN}
     public boolean isGreaterThan(LongDouble other) {
         LongDouble difference = plus(other.negate());
-        return difference.infinity == 1 || difference.significand.signum() > 0;
+        return difference.infinity == 1 || (difference.magnitude != 0 && !difference.negative);
     }
 
     /// {@return the sum, rounded}
@@ -176,18 +221,35 @@ public record LongDouble(BigInteger significand, int exponent, int infinity) {
             }
             return other.infinity == 0 || other.infinity == infinity ? this : NOT_A_NUMBER;
         }
-        if (significand.signum() == 0) {
-            return other;
+        if (magnitude == 0 || other.magnitude == 0) {
+            return magnitude == 0 ? other : this;
         }
-        if (other.significand.signum() == 0) {
-            return this;
+        boolean isLarger =
+                exponent == other.exponent
+                        ? Long.compareUnsigned(magnitude, other.magnitude) > 0
+                        : exponent > other.exponent;
+        return isLarger ? plusSmaller(other) : other.plusSmaller(this);
+    }
+
+    /// Adds in 128 bits, of which the highest is left for the carry.
+    private LongDouble plusSmaller(LongDouble other) {
+        int shift = exponent - other.exponent + 1;
+        long high = magnitude >>> 1;
+        long low = magnitude << 63;
+        long otherHigh = Wide.shift(0, other.magnitude, shift);
+        long otherLow = Wide.shift(other.magnitude, 0, shift);
+        if (Long.SIZE + Long.numberOfTrailingZeros(other.magnitude) < shift) {
+            // The last bit stands for those that are lost, so that the sum is not taken for a tie.
+            otherLow |= 1;
         }
-        int low = Math.min(exponent, other.exponent);
-        BigInteger sum =
-                significand
-                        .shiftLeft(exponent - low)
-                        .add(other.significand.shiftLeft(other.exponent - low));
-        return sum.signum() == 0 ? ZERO : rounded(sum.abs(), BigInteger.ONE, low, sum.signum() < 0);
+        if (negative == other.negative) {
+            low += otherLow;
+            high += otherHigh + (Long.compareUnsigned(low, otherLow) < 0 ? 1 : 0);
+        } else {
+            high -= otherHigh + (Long.compareUnsigned(low, otherLow) < 0 ? 1 : 0);
+            low -= otherLow;
+        }
+        return rounded(negative, high, low, false, exponent - 63);
     }
 
     /// {@return the text as Redis prints it}
@@ -196,50 +258,81 @@ public record LongDouble(BigInteger significand, int exponent, int infinity) {
             return (infinity == 2 ? "nan" : infinity > 0 ? "inf" : "-inf").getBytes(ISO_8859_1);
         }
         if (exponent >= 0) {
-            return significand.shiftLeft(exponent).toString().getBytes(ISO_8859_1);
+            return significand().shiftLeft(exponent).toString().getBytes(ISO_8859_1);
         }
-        BigInteger scaled =
-                divideToEven(
-                        significand.abs().multiply(FRACTION), BigInteger.ONE.shiftLeft(-exponent));
-        if (scaled.signum() == 0) {
-            return new byte[] {'0'};
+        long unit = Wide.powerOfTen(FRACTION_DIGITS);
+        long whole = Wide.shift(0, magnitude, -exponent);
+        long decimals = Wide.roundedProduct(magnitude - (whole << -exponent), unit, -exponent);
+        if (decimals == unit) {
+            whole++;
+            decimals = 0;
         }
-        var decimal = new BigDecimal(scaled, FRACTION_DIGITS).stripTrailingZeros();
-        return ((significand.signum() < 0 ? "-" : "") + decimal.toPlainString())
-                .getBytes(ISO_8859_1);
+        int places = decimals == 0 ? 0 : FRACTION_DIGITS;
+        for (; places > 0 && decimals % 10 == 0; places--) {
+            decimals /= 10;
+        }
+        int sign = negative && (whole != 0 || places > 0) ? 1 : 0;
+        int point = sign + Decimal.length(whole);
+        byte[] text = new byte[places == 0 ? point : point + 1 + places];
+        // Without a sign, the first digit overwrites this.
+        text[0] = '-';
+        ScoreText.putDigits(whole, point - sign, text, sign);
+        if (places > 0) {
+            text[point] = '.';
+            ScoreText.putDigits(decimals, places, text, point + 1);
+        }
+        return text;
     }
 
     private static LongDouble infinite(boolean negative) {
-        return new LongDouble(BigInteger.ZERO, 0, negative ? -1 : 1);
+        return new LongDouble(false, 0, 0, negative ? -1 : 1);
+    }
+
+    /// {@return a number of 128 bits times `2^power`, rounded to 64 bits}
+    ///
+    /// @param more whether further bits follow; `high` must not be 0 then
+    private static LongDouble rounded(
+            boolean negative, long high, long low, boolean more, int power) {
+        if (high == 0) {
+            int zeros = Long.numberOfLeadingZeros(low);
+            return low == 0 ? ZERO : finiteOrNot(negative, low << zeros, power - zeros);
+        }
+        int shift = Long.SIZE - Long.numberOfLeadingZeros(high);
+        long kept = Wide.shift(high, low, shift);
+        long lost = low << (Long.SIZE - shift);
+        boolean up = lost < 0 && (lost != Long.MIN_VALUE || more || (kept & 1) != 0);
+        return up && kept == -1
+                ? finiteOrNot(negative, Long.MIN_VALUE, power + shift + 1)
+                : finiteOrNot(negative, up ? kept + 1 : kept, power + shift);
+    }
+
+    private static LongDouble finiteOrNot(boolean negative, long magnitude, int exponent) {
+        return exponent > EXPONENT_MAX
+                ? infinite(negative)
+                : new LongDouble(negative, magnitude, exponent, 0);
     }
 
     /// {@return `numerator / denominator * 2^power`, rounded to 64 bits}
     private static LongDouble rounded(
             BigInteger numerator, BigInteger denominator, int power, boolean negative) {
-        // A quotient of these lengths has 64 or 65 bits; 65 bits are corrected below.
-        int scale = numerator.bitLength() - denominator.bitLength() - SIGNIFICAND_BITS;
-        LongDouble value = scaled(numerator, denominator, power, scale);
-        if (value.significand.bitLength() > SIGNIFICAND_BITS) {
-            value = scaled(numerator, denominator, power, scale + 1);
+        // A quotient of these lengths has 64 or 65 bits, or fewer at the smallest exponent.
+        int scale =
+                Math.max(
+                        numerator.bitLength() - denominator.bitLength() - SIGNIFICAND_BITS,
+                        EXPONENT_MIN - power);
+        BigInteger quotient = scaled(numerator, denominator, scale);
+        if (quotient.bitLength() > SIGNIFICAND_BITS) {
+            quotient = scaled(numerator, denominator, ++scale);
         }
-        if (value.significand.bitLength() > SIGNIFICAND_BITS) {
-            // Rounded up to 2^64.
-            value = new LongDouble(value.significand.shiftRight(1), value.exponent + 1, 0);
-        }
-        if (value.exponent > EXPONENT_MAX) {
-            return infinite(negative);
-        }
-        return negative ? new LongDouble(value.significand.negate(), value.exponent, 0) : value;
+        // It may have been rounded up to 2^64.
+        long high = quotient.shiftRight(Long.SIZE).longValue();
+        return rounded(negative, high, quotient.longValue(), false, power + scale);
     }
 
-    private static LongDouble scaled(
-            BigInteger numerator, BigInteger denominator, int power, int wantedScale) {
-        int scale = Math.max(wantedScale, EXPONENT_MIN - power);
-        BigInteger quotient =
-                scale >= 0
-                        ? divideToEven(numerator, denominator.shiftLeft(scale))
-                        : divideToEven(numerator.shiftLeft(-scale), denominator);
-        return new LongDouble(quotient, power + scale, 0);
+    private static BigInteger scaled(BigInteger numerator, BigInteger denominator, int scale) {
+        return scale >= 0
+                ? divideToEven(numerator, denominator.shiftLeft(scale))
+                : divideToEven(numerator.shiftLeft(-scale), denominator);
     }
 
     private static BigInteger divideToEven(BigInteger numerator, BigInteger denominator) {

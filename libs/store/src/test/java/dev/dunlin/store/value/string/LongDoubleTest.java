@@ -4,7 +4,10 @@ package dev.dunlin.store.value.string;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -71,6 +74,57 @@ class LongDoubleTest {
         assertThat(parse("inf").plus(parse("-inf")).isFinite()).isFalse();
         assertThat(parse("inf").plus(parse("-inf")).isInfinite()).isFalse();
         assertThat(parse("1.1e4932").plus(parse("1.1e4932")).isInfinite()).isTrue();
+    }
+
+    /// A text with an exponent is read with big integers, so each exact result that is written with one gives the expected rounding.
+    @Test
+    void givenRandomDecimals_whenReadAddedAndWritten_thenEachStepIsTheExactResultRounded() {
+        var random = new SplittableRandom(7);
+        LongDouble sum = LongDouble.ZERO;
+        for (int i = 0; i < Integer.getInteger("double.numbers", 20_000); i++) {
+            String text = decimal(random);
+            LongDouble number = parse(text);
+            assertThat(number).as(text).isEqualTo(parse(text + "e0"));
+
+            LongDouble old = random.nextInt(4) == 0 ? parse(decimal(random)) : sum;
+            sum = old.plus(number);
+            assertThat(sum).isEqualTo(parse(exact(old).add(exact(number)).toPlainString() + "e0"));
+            assertThat(new String(sum.text(), ISO_8859_1))
+                    .isEqualTo(
+                            exact(sum)
+                                    .setScale(17, RoundingMode.HALF_EVEN)
+                                    .stripTrailingZeros()
+                                    .toPlainString());
+        }
+    }
+
+    private static String decimal(SplittableRandom random) {
+        long digits = random.nextLong() >> random.nextInt(Long.SIZE);
+        return switch (random.nextInt(4)) {
+            case 0 -> BigDecimal.valueOf(digits, random.nextInt(45)).toPlainString();
+            case 1 -> digits + "." + (random.nextLong(Long.MAX_VALUE) >> random.nextInt(Long.SIZE));
+            // Sums of powers of two have ties, and carries through all bits.
+            case 2 ->
+                    new BigDecimal(
+                                    Math.scalb(
+                                            Math.signum((double) digits), random.nextInt(-70, 65)))
+                            .toPlainString();
+            default ->
+                    BigDecimal.valueOf(digits)
+                            .add(new BigDecimal(random.nextInt(64) / 64.0))
+                            .toPlainString();
+        };
+    }
+
+    private static BigDecimal exact(LongDouble number) {
+        BigDecimal base = number.exponent() < 0 ? new BigDecimal("0.5") : BigDecimal.TWO;
+        return new BigDecimal(number.significand()).multiply(base.pow(Math.abs(number.exponent())));
+    }
+
+    @Test
+    void givenTheSmallestNumbers_whenAdded_thenTheSumIsExact() {
+        assertThat(parse("0x3p-16445").plus(parse("-0x1p-16444"))).isEqualTo(parse("0x1p-16445"));
+        assertThat(parse("0x1.8p-16445")).isEqualTo(parse("0x2p-16445"));
     }
 
     @Test
