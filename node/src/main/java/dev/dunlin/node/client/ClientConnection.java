@@ -307,6 +307,20 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         }
     }
 
+    @Override
+    public boolean closeIfIdle() {
+        if (rest != null
+                || hasArrived
+                || deferred
+                || awaitsSending
+                || client.blocked() != null
+                || outputBufferBytes() > 0) {
+            return false;
+        }
+        close();
+        return true;
+    }
+
     /// Called when the client has closed its sending side.
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {

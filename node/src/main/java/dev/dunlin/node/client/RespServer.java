@@ -7,6 +7,7 @@ import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.loop.AcceptedOptions;
 import dev.dunlin.node.loop.Listeners;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.loop.ReceiveBuffers;
@@ -66,6 +67,7 @@ public final class RespServer implements AutoCloseable {
     private final Settings settings;
     private final Admission admission;
     private final FileDescriptors descriptors;
+    private final AcceptedOptions options;
     private final Listeners listeners;
     private final ChannelGroup connections;
     private @Nullable UnixListener unix;
@@ -93,12 +95,14 @@ public final class RespServer implements AutoCloseable {
                         ProcessStats.fileDescriptorsMax(), ProcessStats.fileDescriptorsOpen());
         this.admission =
                 new Admission(loop, settings, network, registry, processor, stats, descriptors);
+        this.options =
+                new AcceptedOptions(transport, () -> settings.get(NetworkDirectives.TCP_KEEPALIVE));
         this.listeners =
                 new Listeners(
                         bootstrap(this::accept)
                                 .channel(transport.serverChannel())
-                                .option(ChannelOption.SO_REUSEADDR, true)
-                                .childOption(ChannelOption.TCP_NODELAY, true));
+                                .option(ChannelOption.SO_REUSEADDR, true),
+                        options::prepare);
     }
 
     /// Opens the ports on all addresses of `bind`, and the Unix socket. Clients can connect at once, so everything that they need must be ready before.
@@ -130,6 +134,7 @@ public final class RespServer implements AutoCloseable {
                 () -> move("Unable to listen on this port. Check server logs."),
                 Directives.PORT,
                 NetworkDirectives.TLS_PORT);
+        settings.onChange(listeners::prepareAgain, NetworkDirectives.TCP_KEEPALIVE);
         listen();
         Path file = NetworkDirectives.path(settings, NetworkDirectives.UNIX_SOCKET);
         if (file != null) {
@@ -247,7 +252,7 @@ public final class RespServer implements AutoCloseable {
             channel.close();
             return;
         }
-        transport.keepAlive(channel, settings.get(NetworkDirectives.TCP_KEEPALIVE));
+        options.accepted(channel);
         if (use.kind() == PortKind.PRIMARY) {
             onPrimaryPort.accept(channel, use.encrypted());
         } else if (use.kind() == PortKind.SENTINEL && !sentinelAnswers.getAsBoolean()) {

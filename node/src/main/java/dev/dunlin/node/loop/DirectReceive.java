@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads a socket into the loop's one buffer and calls its receiver, without Netty's pipeline (ADR 6).
 ///
-/// This is possible under epoll. It handles only the event that bytes have arrived. The channel handles all others:
+/// This is possible under epoll. It handles only the arrival of bytes, and the end of an idle connection. The channel handles all other events:
 /// the end of the input, a hang-up, and room for writing. With TLS, a [TlsRecordReader] comes before the receiver.
 ///
 /// [#start] is called with every transport, so no static field may need epoll's native library.
@@ -49,6 +49,12 @@ public final class DirectReceive implements EpollIoHandle {
 
         /// Follows the last read of a turn.
         void onReadComplete();
+
+        /// Called at the end of the input. {@return whether it has closed the channel} If not, the channel closes its receiving side first,
+        /// which takes three more system calls.
+        default boolean closeIfIdle() {
+            return false;
+        }
     }
 
     /// The receive buffer of one loop. The garbage collector frees it.
@@ -99,11 +105,24 @@ public final class DirectReceive implements EpollIoHandle {
     @Override
     public void handle(IoRegistration registration, IoEvent event) {
         Receiver target = receiver;
-        if (target == null
-                || ((EpollIoEvent) event).ops().value() != EpollIoOps.EPOLLIN.value()
-                || !mayRead(target)
-                || !receive(target)) {
-            netty.handle(registration, event);
+        int ops = ((EpollIoEvent) event).ops().value();
+        int input = EpollIoOps.EPOLLIN.value();
+        boolean peerClosed = ops == (input | EpollIoOps.EPOLLRDHUP.value());
+        if (target != null && (ops == input || peerClosed) && mayRead(target)) {
+            boolean done = receive(target) ? !peerClosed || !socket.isOpen() : closeIfIdle(target);
+            if (done) {
+                return;
+            }
+        }
+        netty.handle(registration, event);
+    }
+
+    private boolean closeIfIdle(Receiver target) {
+        try {
+            return target.closeIfIdle();
+        } catch (RuntimeException | Error e) {
+            channel.pipeline().fireExceptionCaught(e);
+            return !socket.isOpen();
         }
     }
 

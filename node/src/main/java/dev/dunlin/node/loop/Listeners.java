@@ -17,23 +17,28 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /// Some ports, each open on all addresses of `bind`.
 ///
 /// Thread: the node's owner opens and closes them; in between, their loop may change them.
 public final class Listeners implements AutoCloseable {
     private final ServerBootstrap bootstrap;
+    private final Consumer<Channel> prepare;
     private volatile Map<InetSocketAddress, Channel> channels = Map.of();
 
     /// Listens nowhere yet.
-    public Listeners(ServerBootstrap bootstrap) {
+    ///
+    /// @param prepare gets each socket before it listens
+    public Listeners(ServerBootstrap bootstrap, Consumer<Channel> prepare) {
         this.bootstrap = bootstrap;
+        this.prepare = prepare;
     }
 
     /// Opens one port; see [#listen].
     public static Listeners open(ServerBootstrap bootstrap, List<String> bind, int port)
             throws IOException {
-        var listeners = new Listeners(bootstrap);
+        var listeners = new Listeners(bootstrap, _ -> {});
         listeners.listen(bind, List.of(port));
         return listeners;
     }
@@ -70,6 +75,7 @@ public final class Listeners implements AutoCloseable {
                         .awaitUninterruptibly();
         if (step.isSuccess()) {
             Channel channel = step.channel();
+            prepare.accept(channel);
             // The new address may overlap an old one, as `*` does. The old socket stays until all
             // new ones are open, so they share the port for a moment.
             List<Channel> sharing = new ArrayList<>(channels.values());
@@ -105,6 +111,11 @@ public final class Listeners implements AutoCloseable {
                 channel.close();
             }
         });
+    }
+
+    /// Prepares the sockets again, after a setting has changed.
+    public void prepareAgain() {
+        channels.values().forEach(prepare);
     }
 
     public boolean isEmpty() {
