@@ -6,6 +6,9 @@ import static java.util.Objects.requireNonNull;
 
 import dev.dunlin.benchmarks.application.ApplicationBenchmark;
 import dev.dunlin.benchmarks.application.ApplicationOptions;
+import dev.dunlin.benchmarks.commands.CaseEffort;
+import dev.dunlin.benchmarks.commands.CommandsBenchmark;
+import dev.dunlin.benchmarks.commands.CommandsOptions;
 import dev.dunlin.benchmarks.load.Command;
 import dev.dunlin.benchmarks.load.Workload;
 import dev.dunlin.benchmarks.os.Machine;
@@ -284,6 +287,8 @@ public final class SideBySide implements Callable<Integer> {
                             + " Works on a busy machine. --tls adds a request over TLS; --server names other builds.")
     private boolean path;
 
+    @Mixin private CommandsOptions commands = new CommandsOptions();
+
     @Mixin private ApplicationOptions application = new ApplicationOptions();
 
     @Option(
@@ -355,6 +360,7 @@ public final class SideBySide implements Callable<Integer> {
             effort = effort();
             cells = cells(effort);
             application.check(deployed || tls || namesTests());
+            commands.check(deployed || tls || path || application.isWanted() || namesTests());
             if (path
                     && (application.isWanted()
                             || namesTests()
@@ -369,6 +375,15 @@ public final class SideBySide implements Callable<Integer> {
         Path file = resultFile();
         if (path) {
             ResultFile.write(file, new PathCount(new Report(out), tls).run(specs));
+        } else if (commands.isWanted()) {
+            pinning.pinThisProcess();
+            CaseEffort each = quick ? CaseEffort.quick() : CaseEffort.full();
+            new CommandsBenchmark(
+                            commands,
+                            pinning,
+                            rounds == null ? each : each.withRounds(rounds),
+                            new Report(out))
+                    .run(specs, arguments, file);
         } else if (application.isWanted()) {
             Duration interval = quick ? effort.measured() : ApplicationBenchmark.INTERVAL;
             new ApplicationBenchmark(application, pinning, interval, new Report(out))
@@ -562,7 +577,7 @@ public final class SideBySide implements Callable<Integer> {
             return DeployedBenchmark.usualCells(effort.keys());
         }
         List<String> known = new Tests();
-        List<Command> commands = new ArrayList<>();
+        List<Command> loads = new ArrayList<>();
         for (String named : tests) {
             String test = named.toLowerCase(Locale.ROOT);
             if (!known.contains(test)) {
@@ -570,7 +585,7 @@ public final class SideBySide implements Callable<Integer> {
                         "no test '" + test + "'; there are " + String.join(", ", known));
             }
             if (!OTHER_TESTS.contains(test) && !PersistenceTests.NAMES.contains(test)) {
-                commands.add(Command.valueOf(test.toUpperCase(Locale.ROOT)));
+                loads.add(Command.valueOf(test.toUpperCase(Locale.ROOT)));
             } else if ((tls || deployed) && namesTests()) {
                 throw new IllegalArgumentException(
                         (tls ? "--tls" : "--deployed") + " measures commands only, not " + test);
@@ -578,16 +593,16 @@ public final class SideBySide implements Callable<Integer> {
         }
         if (pipelines.isEmpty() && clients.isEmpty() && valueBytes.isEmpty()) {
             if (overview) {
-                return Grid.overview(commands, effort.keys());
+                return Grid.overview(loads, effort.keys());
             }
-            return quick ? Grid.quick(commands, effort.keys()) : Grid.full(commands, effort.keys());
+            return quick ? Grid.quick(loads, effort.keys()) : Grid.full(loads, effort.keys());
         }
         if (overview) {
             throw new IllegalArgumentException(
                     "--overview chooses pipelines, clients and sizes itself; leave it or them out");
         }
         return Grid.cross(
-                commands,
+                loads,
                 pipelines.isEmpty() ? List.of(1, 16, 64) : pipelines,
                 clients.isEmpty() ? List.of(50) : clients,
                 valueBytes.isEmpty() ? List.of(3) : valueBytes,

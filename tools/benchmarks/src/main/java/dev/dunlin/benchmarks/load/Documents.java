@@ -4,7 +4,7 @@ package dev.dunlin.benchmarks.load;
 import java.util.Random;
 
 /// The JSON documents of the benchmarks: an order with as many items as fit.
-final class Documents {
+public final class Documents {
     /// It is the last member, so a server that scans the document pays for its size.
     static final String COUNTER_PATH = "$.version";
 
@@ -20,7 +20,12 @@ final class Documents {
 
     /// {@return a document of exactly this length, which is at least 200}
     static String order(int bytes) {
-        var random = new Random(bytes);
+        return order(bytes, bytes);
+    }
+
+    /// {@return the same with other items for each seed}
+    public static String order(int bytes, long seed) {
+        var random = new Random(seed);
         var text = new StringBuilder(HEAD);
         int room = bytes - NOTE.length() - TAIL.length();
         for (String next = item(random);

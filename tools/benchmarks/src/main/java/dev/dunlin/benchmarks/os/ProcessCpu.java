@@ -19,6 +19,8 @@ import java.util.stream.Stream;
 ///
 /// @param nanosByThread time on a core so far, by thread id
 public record ProcessCpu(Map<Long, Long> nanosByThread) {
+    private static final String COMPILER_NAME = " CompilerThre";
+
     // Fields of /proc/PID/stat, counted from the one after the name.
     private static final int CHILDREN_USER_TICKS = 13;
     private static final int CHILDREN_SYSTEM_TICKS = 14;
@@ -30,12 +32,45 @@ public record ProcessCpu(Map<Long, Long> nanosByThread) {
 
     /// {@return the same for the JIT compilers of a JVM; empty for another program}
     public static ProcessCpu ofCompilers(long pid) throws IOException {
-        return of(pid, " CompilerThre");
+        return of(pid, COMPILER_NAME);
+    }
+
+    /// {@return whether a thread runs or waits for a core}
+    ///
+    /// @param compilers whether to look at the JIT compilers, or at all other threads
+    static boolean isRunning(long pid, boolean compilers) throws IOException {
+        for (Path thread : threads(pid)) {
+            try {
+                String stat = Files.readString(thread.resolve("stat"));
+                if (stat.contains(COMPILER_NAME) == compilers
+                        && stat.charAt(stat.lastIndexOf(')') + 2) == 'R') {
+                    return true;
+                }
+            } catch (IOException e) {
+                if (Files.exists(thread)) {
+                    throw e;
+                }
+            }
+        }
+        return false;
     }
 
     private static ProcessCpu of(long pid, String namePart) throws IOException {
+        return of(threads(pid), namePart);
+    }
+
+    /// {@return the current times of the same threads} This saves the search for them.
+    ProcessCpu again(long pid) throws IOException {
+        return of(
+                nanosByThread.keySet().stream()
+                        .map(id -> Path.of("/proc/" + pid + "/task/" + id))
+                        .toList(),
+                "");
+    }
+
+    private static ProcessCpu of(List<Path> threads, String namePart) throws IOException {
         Map<Long, Long> nanos = new HashMap<>();
-        for (Path thread : threads(pid)) {
+        for (Path thread : threads) {
             try {
                 if (!namePart.isEmpty()
                         && !Files.readString(thread.resolve("comm")).contains(namePart)) {

@@ -225,6 +225,17 @@ public final class ServerProcess implements AutoCloseable {
         return replica;
     }
 
+    /// Becomes a replica of `primary`, and waits until it is in sync.
+    public void follow(ServerProcess primary) throws IOException {
+        control.ask("REPLICAOF", "127.0.0.1", Integer.toString(primary.port));
+        NodeWaits.awaitInSync(this);
+    }
+
+    /// Waits until a Dunlin node has warmed up.
+    public void awaitWarm() throws IOException {
+        NodeWaits.awaitWarm(this);
+    }
+
     /// Waits until that replica has applied all writes.
     ///
     /// @throws IOException when it needed a second full sync, because it then has not done the work that is measured

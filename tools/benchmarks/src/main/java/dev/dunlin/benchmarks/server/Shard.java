@@ -72,8 +72,7 @@ public final class Shard implements AutoCloseable {
         String port = Integer.toString(primary().port());
         for (int i = 0; i < 2; i++) {
             nodes.add(ServerProcess.start(spec, Pinning.none()));
-            nodes.getLast().control().ask("REPLICAOF", "127.0.0.1", port);
-            NodeWaits.awaitInSync(nodes.getLast());
+            nodes.getLast().follow(primary());
         }
         for (int i = 0; i < 3; i++) {
             Path file = files.resolve("sentinel-" + i + ".conf");
