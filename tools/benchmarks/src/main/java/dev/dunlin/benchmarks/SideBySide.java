@@ -6,7 +6,6 @@ import static java.util.Objects.requireNonNull;
 
 import dev.dunlin.benchmarks.application.ApplicationBenchmark;
 import dev.dunlin.benchmarks.application.ApplicationOptions;
-import dev.dunlin.benchmarks.commands.CaseEffort;
 import dev.dunlin.benchmarks.commands.CommandsBenchmark;
 import dev.dunlin.benchmarks.commands.CommandsOptions;
 import dev.dunlin.benchmarks.load.Command;
@@ -96,6 +95,8 @@ import picocli.CommandLine.Spec;
             "",
             "Examples:",
             "  bench --quick                                     a first look, some two minutes",
+            "  bench --commands --beside redis-8.8,valkey-9.1    every command, its growth, and whole jobs; 20 minutes",
+            "  bench --commands --only 'ZADD|ZREM'               some of its cases",
             "  bench --deployed --beside redis-8.8,valkey-9.1    as in a container, with a replica; 20 minutes",
             "  bench --application --beside redis-8.8,valkey-9.1  a new cluster under an application's traffic; 50 minutes",
             "  bench --application --setup promotion --mix jobs  latency after a planned failover",
@@ -115,7 +116,7 @@ import picocli.CommandLine.Spec;
             "  bench --test relay,failover --beside redis-8.8    one shard: a relayed connection; a failover beside Sentinel",
             "  bench --test handshake                            CPU time of a TLS handshake",
             "  bench --test json --quick --server 'redis=redis-8.8 --loadmodule /PATH/rejson.so' --server dunlin=./dunlin-node",
-            "                                                    JSON documents of three sizes; 4 minutes",
+            "                                                    memory of JSON documents of three sizes",
             "  bench --keep 2026-11-first-bar                    write results/kept/2026-11-first-bar.json"
         })
 public final class SideBySide implements Callable<Integer> {
@@ -164,11 +165,6 @@ public final class SideBySide implements Callable<Integer> {
         }
 
         List<String> forAnyServer() {
-            for (Command command : Command.values()) {
-                if (command.needsNewestRedis()) {
-                    remove(command.label());
-                }
-            }
             removeAll(List.of(JSON, RELAY, FAILOVER));
             return this;
         }
@@ -204,7 +200,7 @@ public final class SideBySide implements Callable<Integer> {
             split = ",",
             completionCandidates = Tests.class,
             description =
-                    "Tests to run: ${COMPLETION-CANDIDATES}. Default: all but those from arset to xnack, which need Redis 8.8, json, which needs RedisJSON, and relay and failover, which need Dunlin as the last server.")
+                    "Tests to run: ${COMPLETION-CANDIDATES}. Default: all but json, which needs RedisJSON, and relay and failover, which need Dunlin as the last server.")
     private List<String> tests = new Tests().forAnyServer();
 
     @Option(
@@ -377,12 +373,7 @@ public final class SideBySide implements Callable<Integer> {
             ResultFile.write(file, new PathCount(new Report(out), tls).run(specs));
         } else if (commands.isWanted()) {
             pinning.pinThisProcess();
-            CaseEffort each = quick ? CaseEffort.quick() : CaseEffort.full();
-            new CommandsBenchmark(
-                            commands,
-                            pinning,
-                            rounds == null ? each : each.withRounds(rounds),
-                            new Report(out))
+            new CommandsBenchmark(commands, pinning, quick, effort.rounds(), new Report(out))
                     .run(specs, arguments, file);
         } else if (application.isWanted()) {
             Duration interval = quick ? effort.measured() : ApplicationBenchmark.INTERVAL;
@@ -426,10 +417,6 @@ public final class SideBySide implements Callable<Integer> {
             if (!deployed && !cells.isEmpty()) {
                 var test = new ThroughputBenchmark(running, pinning, effort);
                 throughput.addAll(test.runAll(cells, report));
-            }
-            if (asksFor(JSON)) {
-                var test = new ThroughputBenchmark(running, pinning, effort);
-                throughput.addAll(test.runAll(JsonBenchmark.cells(effort), report));
             }
             if (asksFor(STALL)) {
                 stall = new StallBenchmark(running, pinning, effort).run();

@@ -54,6 +54,8 @@ class SideBySideTest {
                 .contains("two servers have the same name");
         assertThat(run("--mix", "web").output).contains("need --application");
         assertThat(run("--application", "--tls").output).contains("see --setup");
+        assertThat(run("--seed", "2").output).contains("need --commands");
+        assertThat(run("--commands", "--only", "FLY").output).contains("no case matches FLY");
         assertThat(run("--pin", "7").output).contains("pinning is auto, none");
     }
 
@@ -181,7 +183,7 @@ class SideBySideTest {
         Run run =
                 measure(
                         "--keys 1000 --load-keys 20000 --tolerate 1000 --test"
-                                + " hset,evalsha_jobs,publish_100,memory,stall,eviction --pipeline 16 --keep {} --server {} --server {}",
+                                + " hset,publish_100,memory,stall,eviction --pipeline 16 --keep {} --server {} --server {}",
                         "a run",
                         redis("one"),
                         redis("two"));
@@ -190,7 +192,6 @@ class SideBySideTest {
                 .contains(
                         "one: 7.",
                         "HSET",
-                        "EVALSHA_JOBS",
                         "PUBLISH_100",
                         "20,000 strings; bytes for each beyond the 48",
                         "stall:",
@@ -228,6 +229,50 @@ class SideBySideTest {
             assertThat(load.at("/bytes").asLong()).isGreaterThan(20_000);
             assertThat(load.at("/seconds/0").asDouble()).isPositive();
         }
+    }
+
+    @Test
+    void givenSomeCases_whenMeasuredAtTwoSizes_thenEachHasARatioAndADot() throws IOException {
+        Path picture = results.resolve("cases.svg");
+
+        Run run =
+                measure(
+                        "--commands --part cases,growth,replica --only {} --picture {} --keep kept --server {} --server {}",
+                        "^lists/large (LLEN|LPUSHX)",
+                        picture,
+                        redis("one"),
+                        redis("two"));
+
+        assertThat(run.output).contains("geometric mean", "on a primary", "on a replica");
+        assertThat(kept("kept").at("/cases").findValues("ratio"))
+                .hasSize(2)
+                .allMatch(ratio -> ratio.asDouble() > 0);
+        assertThat(kept("kept").at("/growth")).hasSize(4);
+        assertThat(picture).content(UTF_8).contains("<circle", ">lists<");
+    }
+
+    @Test
+    void givenACommandThatTheJudgedServerLacks_whenMeasured_thenTheRunFails() {
+        Run run =
+                run(
+                        Words.of(
+                                "--commands --quick --pin none --only {} --results {} --server {}",
+                                "^lists/large LMOVEM",
+                                results,
+                                redis("one")));
+
+        assertThat(run.exitCode).isEqualTo(1);
+        assertThat(run.output).contains("FAILED lists/large LMOVEM", "unknown command");
+    }
+
+    @Test
+    @Tag(Repetition.TAG)
+    void givenMixedData_whenWholeJobsAreMeasured_thenEachHasItsTime() throws IOException {
+        measure("--commands --part jobs --keep kept --server {}", redis("one"));
+
+        assertThat(kept("kept").at("/jobs").findValues("median"))
+                .hasSize(3)
+                .allMatch(micros -> micros.asDouble() > 0);
     }
 
     /// Measures one short round, which must succeed. See [Words#of] for the arguments.

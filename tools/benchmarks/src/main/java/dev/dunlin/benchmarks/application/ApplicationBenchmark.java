@@ -81,7 +81,7 @@ public final class ApplicationBenchmark {
             ResultFile.write(file, run);
             if (setup != Setup.IDLE) {
                 Path plot = Path.of(file.toString().replaceFirst("\\.json$", "-" + setup + ".svg"));
-                Files.writeString(plot, new ApplicationPlot(comparison).svg(setup.description));
+                Files.writeString(plot, new ApplicationPlot(comparison, setup.description).svg());
                 report.note("drawn in " + plot);
             }
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.benchmarks.application;
 
+import dev.dunlin.benchmarks.run.Svg;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,8 +15,7 @@ import java.util.function.ToDoubleFunction;
 /// Thread: one; each object draws once.
 final class ApplicationPlot {
     private static final List<String> PEER_COLORS =
-            List.of("#c2410c", "#6b7280", "#15803d", "#7e22ce");
-    private static final String JUDGED_COLOR = "#1d4ed8";
+            List.of(Svg.PEER_COLOR, "#6b7280", "#15803d", "#7e22ce");
     private static final int CHART_WIDTH = 380;
     private static final int CHART_HEIGHT = 170;
     private static final int LEFT = 56;
@@ -25,23 +25,19 @@ final class ApplicationPlot {
 
     private final Comparison comparison;
     private final List<Window> intervals;
-    private final StringBuilder svg = new StringBuilder();
-
-    ApplicationPlot(Comparison comparison) {
-        this.comparison = comparison;
-        intervals = comparison.trials().getFirst().intervals();
-    }
+    private final Svg svg;
 
     /// @param title plain text without markup
-    String svg(String title) {
-        add(
-                "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 %d %d' font-family='sans-serif' font-size='12'>",
-                LEFT + 2 * COLUMN - 40, TOP + 2 * ROW - 20);
-        add("<rect width='100%%' height='100%%' fill='white'/>");
-        add("<text x='%d' y='24' font-size='15' font-weight='bold'>%s</text>", LEFT, title);
+    ApplicationPlot(Comparison comparison, String title) {
+        this.comparison = comparison;
+        intervals = comparison.trials().getFirst().intervals();
+        svg = new Svg(LEFT + 2 * COLUMN - 40, TOP + 2 * ROW - 20, LEFT, title);
+    }
+
+    String svg() {
         List<String> servers = comparison.servers();
         for (int i = 0; i < servers.size(); i++) {
-            add(
+            svg.add(
                     "<rect x='%d' y='42' width='18' height='4' fill='%s'/><text x='%d' y='48'>%s</text>",
                     LEFT + 140 * i, color(i), LEFT + 140 * i + 24, servers.get(i));
         }
@@ -49,8 +45,7 @@ final class ApplicationPlot {
         chart(1, "p50, ms", Window::p50Ms, true);
         chart(2, "p99, ms", Window::p99Ms, true);
         chart(3, "p99.9, ms", Window::p999Ms, true);
-        add("</svg>");
-        return svg.toString();
+        return svg.finish();
     }
 
     private void chart(
@@ -70,11 +65,11 @@ final class ApplicationPlot {
                         CHART_HEIGHT
                                 * (high - Math.max(low, scale.applyAsDouble(value)))
                                 / (high - low);
-        add(
+        svg.add(
                 "<g transform='translate(%d %d)'><text y='-12' font-weight='bold'>%s</text>",
                 LEFT + position % 2 * COLUMN, TOP + position / 2 * ROW, name);
         for (double tick : ticks) {
-            add(
+            svg.add(
                     "<path d='M0 %.1fh%d' stroke='#ddd'/><text x='-6' y='%.1f' text-anchor='end'>%s</text>",
                     y.applyAsDouble(tick),
                     CHART_WIDTH,
@@ -83,14 +78,14 @@ final class ApplicationPlot {
         }
         int lastSeconds = intervals.getLast().toSeconds();
         for (int seconds = 0; seconds <= lastSeconds; seconds += lastSeconds > 60 ? 30 : 10) {
-            add(
+            svg.add(
                     "<text x='%.1f' y='%d' text-anchor='middle'>%d s</text>",
                     x(seconds), CHART_HEIGHT + 18, seconds);
         }
         for (int i = 0; i < lines.size(); i++) {
             line(lines.get(i), y, color(i));
         }
-        add("</g>");
+        svg.add("</g>");
     }
 
     private void line(List<Double> values, DoubleUnaryOperator y, String color) {
@@ -104,7 +99,7 @@ final class ApplicationPlot {
                             x((interval.fromSeconds() + interval.toSeconds()) / 2.0),
                             y.applyAsDouble(values.get(i))));
         }
-        add(
+        svg.add(
                 "<polyline fill='none' stroke-width='2' stroke='%s' points='%s'/>",
                 color, String.join(" ", points));
     }
@@ -148,12 +143,7 @@ final class ApplicationPlot {
 
     private String color(int server) {
         return server == comparison.servers().size() - 1
-                ? JUDGED_COLOR
+                ? Svg.JUDGED_COLOR
                 : PEER_COLORS.get(server % PEER_COLORS.size());
-    }
-
-    @SuppressWarnings("AnnotateFormatMethod") // Its annotation is not on the class path.
-    private void add(String pattern, Object... values) {
-        svg.append(String.format(Locale.ROOT, pattern, values)).append('\n');
     }
 }

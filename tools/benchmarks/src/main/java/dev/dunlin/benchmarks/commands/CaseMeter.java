@@ -20,11 +20,9 @@ final class CaseMeter implements Closeable {
     private static final int SLOW_WINDOWS = 20;
 
     private final List<Subject> subjects = new ArrayList<>();
-    private final CaseEffort effort;
     private final long seed;
 
-    CaseMeter(CaseEffort effort, long seed) {
-        this.effort = effort;
+    CaseMeter(long seed) {
         this.seed = seed;
     }
 
@@ -47,17 +45,18 @@ final class CaseMeter implements Closeable {
 
     /// {@return the times; empty when the judged server is a replica that has no part in the case}
     ///
+    /// @param alone without the peers
     /// @throws WrongReply when a server refuses the case without an excuse, or the case does nothing
-    Optional<CaseResult> measure(Case what) throws IOException {
+    Optional<CaseResult> measure(Case what, CaseEffort effort, boolean alone) throws IOException {
         Map<Subject, CaseRun> runs = new LinkedHashMap<>();
         try {
-            for (Subject subject : subjects.reversed()) {
-                begin(subject, what, runs);
+            for (Subject subject : alone ? List.of(subjects.getLast()) : subjects.reversed()) {
+                begin(subject, what, effort, runs);
                 if (runs.isEmpty()) {
                     return Optional.empty();
                 }
             }
-            return Optional.of(rounds(what, runs));
+            return Optional.of(rounds(what, effort, runs));
         } finally {
             for (CaseRun run : runs.values()) {
                 run.close();
@@ -65,7 +64,8 @@ final class CaseMeter implements Closeable {
         }
     }
 
-    private void begin(Subject subject, Case what, Map<Subject, CaseRun> runs) throws IOException {
+    private void begin(Subject subject, Case what, CaseEffort effort, Map<Subject, CaseRun> runs)
+            throws IOException {
         boolean judged = subject.equals(subjects.getLast());
         try {
             subject.data().load(what.data());
@@ -73,7 +73,7 @@ final class CaseMeter implements Closeable {
             if (judged) {
                 subject.data().checkEncoding();
             }
-            open(subject, what).ifPresent(run -> runs.put(subject, run));
+            open(subject, what, effort).ifPresent(run -> runs.put(subject, run));
         } catch (WrongReply refusal) {
             boolean excused =
                     what.isNew()
@@ -86,15 +86,16 @@ final class CaseMeter implements Closeable {
     }
 
     /// A replica answers reads itself, and gets writes from its primary.
-    private Optional<CaseRun> open(Subject subject, Case what) throws IOException {
+    private Optional<CaseRun> open(Subject subject, Case what, CaseEffort effort)
+            throws IOException {
         try {
-            return Optional.of(open(subject, subject.measured().port(), what));
+            return Optional.of(open(subject, subject.measured().port(), what, effort));
         } catch (WrongReply refusal) {
             if (!subject.isReplica()) {
                 throw refusal;
             }
         }
-        CaseRun run = open(subject, subject.primary().port(), what);
+        CaseRun run = open(subject, subject.primary().port(), what, effort);
         if (!run.changesData()) {
             run.close();
             return Optional.empty();
@@ -102,7 +103,8 @@ final class CaseMeter implements Closeable {
         return Optional.of(run);
     }
 
-    private CaseRun open(Subject subject, int port, Case what) throws IOException {
+    private CaseRun open(Subject subject, int port, Case what, CaseEffort effort)
+            throws IOException {
         var run = new CaseRun(subject, port, effort);
         try {
             run.prepare(what, seed);
@@ -114,22 +116,27 @@ final class CaseMeter implements Closeable {
         }
     }
 
-    private CaseResult rounds(Case what, Map<Subject, CaseRun> runs) throws IOException {
+    private CaseResult rounds(Case what, CaseEffort effort, Map<Subject, CaseRun> runs)
+            throws IOException {
         Map<Subject, List<Double>> micros = new LinkedHashMap<>();
         double slowMicros = SLOW_WINDOWS * effort.window().toNanos() / 1e3;
         each(runs, (_, run) -> run.warmUp());
         for (int round = 0; round < effort.rounds(); round++) {
-            each(runs, (subject, run) -> {
-                List<Double> times = micros.computeIfAbsent(subject, _ -> new ArrayList<>());
-                if (times.isEmpty() || times.getLast() < slowMicros) {
-                    times.add(run.window(effort.window()));
-                }
-            });
+            each(
+                    runs,
+                    (subject, run) -> {
+                        List<Double> times =
+                                micros.computeIfAbsent(subject, _ -> new ArrayList<>());
+                        if (times.isEmpty() || times.getLast() < slowMicros) {
+                            times.add(run.window(effort.window()));
+                        }
+                    });
         }
         // A case that uses up its data passes the first check, but not this one.
         each(runs, (_, run) -> run.check());
         List<CaseResult.Times> times = new ArrayList<>();
-        micros.forEach((subject, all) -> times.add(new CaseResult.Times(subject.primary().name(), all)));
+        micros.forEach(
+                (subject, all) -> times.add(new CaseResult.Times(subject.primary().name(), all)));
         return new CaseResult(
                 what.data().family(),
                 what.name(),

@@ -35,9 +35,8 @@ final class CaseRun implements Closeable {
     private static final int WARM_OPERATIONS = 40_000;
 
     private static final int WARM_UP_SLICES = 4;
-    private static final int WARM_UP_SLICES_MAX = 4 * WARM_UP_SLICES;
+    private static final int WARM_UPS_MAX = 4;
     private static final long COMPILER_QUIET_NANOS = 2_000_000;
-    private static final Duration COMPILER_WAIT_MAX = Duration.ofSeconds(3);
 
     private final Subject subject;
     private final CaseEffort effort;
@@ -72,8 +71,12 @@ final class CaseRun implements Closeable {
         int keys = what.data().keyCount();
         batchMax = effort.batchMax();
         if (phases.size() > 1) {
-            // Between a step and the one that undoes it, a small value gets one change, and a large one not too many.
-            batchMax = Math.min(Math.ceilDiv(batchMax, PHASED_BATCH_DIVISOR), keys > 1 ? keys : batchMax);
+            // Between a step and the one that undoes it, a small value gets one change, and a large
+            // one not too many.
+            batchMax =
+                    Math.min(
+                            Math.ceilDiv(batchMax, PHASED_BATCH_DIVISOR),
+                            keys > 1 ? keys : batchMax);
         }
         int wanted = Math.clamp(keys, batchMax, PREPARED_OPERATIONS_MAX);
         while (prepared < wanted
@@ -115,7 +118,8 @@ final class CaseRun implements Closeable {
             boolean watched = subject.isReplica() && phase.isMeasured();
             long changes = watched ? subject.data().changes() : 0;
             int count = phase.isOncePerBatch() ? 1 : next - first;
-            Optional<Step> found = ReplyRules.idleStep(phase.origins(), client.ask(phase, first, count));
+            Optional<Step> found =
+                    ReplyRules.idleStep(phase.origins(), client.ask(phase, first, count));
             idle = idle.or(() -> found);
             changesData |= watched && subject.data().changes() != changes;
         }
@@ -136,14 +140,19 @@ final class CaseRun implements Closeable {
             window(Duration.ZERO);
         }
         WorkClock clock = subject.clock();
-        for (int slice = 0; clock.compiles() && slice < WARM_UP_SLICES_MAX; slice++) {
+        long start = spentNanos();
+        boolean warm = !clock.compiles();
+        while (!warm) {
             long compiledBefore = clock.compilerNanos();
             window(effort.warmUp().dividedBy(WARM_UP_SLICES));
-            clock.awaitCompilers(COMPILER_WAIT_MAX);
-            if (clock.compilerNanos() - compiledBefore < COMPILER_QUIET_NANOS
-                    && (operations >= WARM_OPERATIONS || slice + 1 >= WARM_UP_SLICES)) {
-                return;
-            }
+            clock.awaitCompilers();
+            long spent = spentNanos() - start;
+            long usual = effort.warmUp().toNanos();
+            boolean quiet = clock.compilerNanos() - compiledBefore < COMPILER_QUIET_NANOS;
+            warm =
+                    quiet
+                            ? operations >= WARM_OPERATIONS || spent >= usual
+                            : spent >= WARM_UPS_MAX * usual;
         }
     }
 
@@ -165,11 +174,13 @@ final class CaseRun implements Closeable {
                 long fitting = BATCH_BYTES_MAX * operations / measuredBytes;
                 batch = Math.clamp(fitting, 1, Math.min(4 * batch, Math.min(batchMax, prepared)));
             }
+            if (subject.data().drainClients()) {
+                spent = spentNanos();
+            }
         } while (spent < end);
         if (allMeasured) {
             measuredNanos = serverNanos() - start;
         }
-        subject.data().drainClients();
         return Math.max(measuredNanos, 1) / 1e3 / (operations - operationsBefore);
     }
 
@@ -208,7 +219,8 @@ final class CaseRun implements Closeable {
 
     /// Unlike the time of day, this does not depend on what else the machine does.
     private long spentNanos() throws IOException {
-        return subject.clock().roughNanos() + ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+        return subject.clock().roughNanos()
+                + ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 
     @Override

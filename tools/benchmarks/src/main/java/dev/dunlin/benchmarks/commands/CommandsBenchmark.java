@@ -10,6 +10,7 @@ import dev.dunlin.benchmarks.run.Report;
 import dev.dunlin.benchmarks.run.ResultFile;
 import dev.dunlin.benchmarks.server.ServerSpec;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,9 +35,11 @@ public final class CommandsBenchmark {
             Map<String, String> servers,
             List<CaseResult> cases,
             List<Growth> growth,
+            List<CaseResult> jobs,
             List<String> failures) {}
 
     private final CommandsOptions options;
+    private final List<Part> parts;
     private final Pinning pinning;
     private final CaseEffort effort;
     private final Report report;
@@ -47,10 +50,11 @@ public final class CommandsBenchmark {
     private final List<String> failures = new ArrayList<>();
 
     public CommandsBenchmark(
-            CommandsOptions options, Pinning pinning, CaseEffort effort, Report report) {
+            CommandsOptions options, Pinning pinning, boolean quick, int rounds, Report report) {
         this.options = options;
         this.pinning = pinning;
-        this.effort = effort;
+        parts = options.parts(quick);
+        effort = (quick ? CaseEffort.quick() : CaseEffort.full()).withRounds(rounds);
         this.report = report;
         tables = new CommandsReport(report);
     }
@@ -62,46 +66,83 @@ public final class CommandsBenchmark {
             throws IOException, InterruptedException {
         String started = Instant.now().toString();
         List<ServerSpec> specs = options.withModules(servers);
-        List<Case> all = options.cases().stream().map(each -> each.on(effort.fit(each.data()))).toList();
-        List<Case> growing = having(all, Data.Trait.GROWS, true);
-        if (options.has(Part.CASES)) {
-            List<Case> ofMembers = having(all, Data.Trait.CLUSTER, true);
-            if (!ofMembers.isEmpty()) {
-                try (var meter = new CaseMeter(effort, options.seed())) {
-                    start(meter, specs, Role.CLUSTER_MEMBER);
-                    results.addAll(measure(meter, "cluster mode", ofMembers).values());
-                }
-            }
+        List<Case> cases = options.cases();
+        if (parts.contains(Part.CASES)) {
+            members(specs, having(cases, Data.Trait.CLUSTER, true));
         }
-        if (options.has(Part.CASES) || options.has(Part.GROWTH)) {
-            standalone(specs, options.has(Part.CASES) ? having(all, Data.Trait.CLUSTER, false) : growing);
+        List<Case> growing = having(cases, Data.Trait.GROWS, true);
+        if (parts.contains(Part.CASES) || parts.contains(Part.GROWTH)) {
+            standalone(specs, having(cases, Data.Trait.CLUSTER, false), growing);
         }
-        if (options.has(Part.REPLICA)) {
-            try (var meter = new CaseMeter(effort, options.seed())) {
+        if (parts.contains(Part.REPLICA)) {
+            try (var meter = new CaseMeter(options.seed())) {
                 start(meter, specs, Role.REPLICA);
-                grow(meter, true, measure(meter, "replica", growing));
+                grow(meter, true, measure(meter, "replica", growing, CaseEffort.quick(), true));
             }
+        }
+        List<CaseResult> jobs = List.of();
+        if (parts.contains(Part.JOBS)) {
+            jobs = new Jobs(specs, pinning, effort, report).run(options.seed());
+            tables.jobs(jobs);
         }
         ResultFile.write(
                 file,
-                new Result(started, Machine.describe(), arguments, options.seed(), versions, results, growth, failures));
+                new Result(
+                        started,
+                        Machine.describe(),
+                        arguments,
+                        options.seed(),
+                        versions,
+                        results,
+                        growth,
+                        jobs,
+                        failures));
         if (!failures.isEmpty()) {
             throw new IOException(
-                    failures.size() + " cases failed; the others are in " + file + "\n" + String.join("\n", failures));
+                    failures.size()
+                            + " cases failed; the others are in "
+                            + file
+                            + "\n"
+                            + String.join("\n", failures));
         }
     }
 
-    private void standalone(List<ServerSpec> specs, List<Case> cases)
+    private void members(List<ServerSpec> specs, List<Case> cases)
             throws IOException, InterruptedException {
-        try (var meter = new CaseMeter(effort, options.seed())) {
-            start(meter, specs, Role.STANDALONE);
-            Map<Case, CaseResult> usual = measure(meter, "standalone", cases);
-            results.addAll(usual.values());
-            if (options.has(Part.CASES)) {
-                tables.cases(results);
+        if (!cases.isEmpty()) {
+            try (var meter = new CaseMeter(options.seed())) {
+                start(meter, specs, Role.CLUSTER_MEMBER);
+                results.addAll(measure(meter, "cluster mode", cases, effort, false).values());
             }
-            if (options.has(Part.GROWTH)) {
+        }
+    }
+
+    private void standalone(List<ServerSpec> specs, List<Case> cases, List<Case> growing)
+            throws IOException, InterruptedException {
+        try (var meter = new CaseMeter(options.seed())) {
+            start(meter, specs, Role.STANDALONE);
+            Map<Case, CaseResult> usual;
+            if (parts.contains(Part.CASES)) {
+                usual = measure(meter, "standalone", cases, effort, false);
+                results.addAll(usual.values());
+                tables.cases(results);
+                draw();
+            } else {
+                usual = measure(meter, "standalone", growing, effort, true);
+            }
+            if (parts.contains(Part.GROWTH)) {
                 grow(meter, false, usual);
+            }
+        }
+    }
+
+    private void draw() throws IOException {
+        Optional<Path> file = options.picture();
+        if (file.isPresent()) {
+            if (CommandsReport.families(results).isEmpty()) {
+                report.note("no picture, because no case has a peer");
+            } else {
+                Files.writeString(file.get(), new CommandsPlot(results).svg());
             }
         }
     }
@@ -115,53 +156,62 @@ public final class CommandsBenchmark {
         }
     }
 
-    private Map<Case, CaseResult> measure(CaseMeter meter, String part, List<Case> cases)
+    private Map<Case, CaseResult> measure(
+            CaseMeter meter, String part, List<Case> cases, CaseEffort each, boolean alone)
             throws IOException {
         Map<Case, CaseResult> measured = new LinkedHashMap<>();
         var progress = new Progress(report, part, cases.size());
-        for (Case each : cases) {
-            measure(meter, each).ifPresent(result -> measured.put(each, result));
-            progress.finished(each);
+        for (Case what : cases) {
+            try {
+                meter.measure(what, each, alone).ifPresent(result -> measured.put(what, result));
+            } catch (WrongReply wrong) {
+                failures.add(
+                        what.name() + " with n=" + what.data().size() + ": " + wrong.getMessage());
+                report.note("FAILED " + failures.getLast());
+            } catch (IOException e) {
+                throw new IOException(what.name() + ": " + e.getMessage(), e);
+            }
+            progress.finished(what);
         }
         return measured;
     }
 
-    private Optional<CaseResult> measure(CaseMeter meter, Case what) throws IOException {
-        try {
-            return meter.measure(what);
-        } catch (WrongReply wrong) {
-            failures.add(what.name() + " with n=" + what.data().size() + ": " + wrong.getMessage());
-            report.note("FAILED " + failures.getLast());
-            return Optional.empty();
-        } catch (IOException e) {
-            throw new IOException(what.name() + ": " + e.getMessage(), e);
-        }
-    }
-
+    /// The judged server goes first. Only cases that grow more than their job are then measured again, at both sizes and
+    /// with the peers. That saves time, and among hundreds of cases, noise alone would name some.
     private void grow(CaseMeter meter, boolean onReplica, Map<Case, CaseResult> usual)
             throws IOException {
-        List<Case> cases = having(List.copyOf(usual.keySet()), Data.Trait.GROWS, true);
-        var progress = new Progress(report, onReplica ? "replica, tenfold" : "tenfold", cases.size());
-        List<Growth> found = new ArrayList<>();
-        for (Case each : cases) {
-            Optional<Growth> first = grow(meter, onReplica, each, Optional.ofNullable(usual.get(each)));
-            // Among hundreds of cases, noise alone would name some. So a suspect is measured again, at both sizes.
-            (first.filter(Growth::excessive).isPresent()
-                            ? grow(meter, onReplica, each, measure(meter, each))
-                            : first)
-                    .ifPresent(found::add);
-            progress.finished(each);
-        }
-        tables.growth(onReplica ? "on a replica" : "on a primary", found);
-        growth.addAll(found);
+        Map<Case, Growth> found = tenfold(meter, onReplica, usual, true);
+        List<Case> suspects =
+                found.entrySet().stream()
+                        .filter(entry -> entry.getValue().excessive())
+                        .map(Map.Entry::getKey)
+                        .toList();
+        Map<Case, CaseResult> again =
+                measure(meter, "usual size, again", suspects, CaseEffort.quick(), false);
+        found.putAll(tenfold(meter, onReplica, again, false));
+        tables.growth(onReplica ? "on a replica" : "on a primary", List.copyOf(found.values()));
+        growth.addAll(found.values());
     }
 
-    private Optional<Growth> grow(
-            CaseMeter meter, boolean onReplica, Case what, Optional<CaseResult> usual)
+    private Map<Case, Growth> tenfold(
+            CaseMeter meter, boolean onReplica, Map<Case, CaseResult> usual, boolean alone)
             throws IOException {
-        Data data = what.data();
-        return measure(meter, what.on(data.resized(Growth.FACTOR * data.size(), data.keys())))
-                .flatMap(tenfold -> usual.map(before -> new Growth(onReplica, what.linear(), before, tenfold)));
+        List<Case> cases = having(List.copyOf(usual.keySet()), Data.Trait.GROWS, true);
+        Map<Case, CaseResult> larger =
+                measure(
+                        meter,
+                        alone ? "tenfold size" : "tenfold size, again",
+                        cases.stream().map(Growth::tenfoldOf).toList(),
+                        CaseEffort.quick(),
+                        alone);
+        Map<Case, Growth> found = new LinkedHashMap<>();
+        usual.forEach((what, before) -> {
+            CaseResult after = larger.get(Growth.tenfoldOf(what));
+            if (after != null) {
+                found.put(what, new Growth(onReplica, what.linear(), before, after));
+            }
+        });
+        return found;
     }
 
     private static List<Case> having(List<Case> cases, Data.Trait trait, boolean wanted) {

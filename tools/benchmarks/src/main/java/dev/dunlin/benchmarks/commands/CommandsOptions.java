@@ -32,7 +32,7 @@ public final class CommandsOptions {
             split = ",",
             description =
                     "With --commands: cases, growth (at ten times the size), replica (the same on a replica), jobs (a start from a dump, a full sync, new"
-                            + " connections). Default: all, and cases with --only.")
+                            + " connections). Default: all; with --quick or --only, just cases.")
     private @Nullable List<Part> parts;
 
     @Option(
@@ -84,15 +84,21 @@ public final class CommandsOptions {
         }
         if (only != null && cases().isEmpty()) {
             throw new IllegalArgumentException(
-                    "no case matches " + only + "; a name is like " + Tables.cases().getFirst().name());
+                    "no case matches "
+                            + only
+                            + "; a name is like "
+                            + Tables.cases().getFirst().name());
         }
-        if (picture != null && !has(Part.CASES)) {
+        if (picture != null && parts != null && !parts.contains(Part.CASES)) {
             throw new IllegalArgumentException("--picture needs the part cases");
         }
     }
 
-    boolean has(Part part) {
-        return parts == null ? only == null || part == Part.CASES : parts.contains(part);
+    List<Part> parts(boolean quick) {
+        if (parts != null) {
+            return parts;
+        }
+        return quick || only != null ? List.of(Part.CASES) : List.of(Part.values());
     }
 
     List<Case> cases() {
@@ -115,7 +121,8 @@ public final class CommandsOptions {
             return specs;
         }
         List<String> command = new ArrayList<>(specs.getFirst().command());
-        modules.forEach(file -> command.addAll(List.of("--loadmodule", file.toAbsolutePath().toString())));
+        modules.forEach(
+                file -> command.addAll(List.of("--loadmodule", file.toAbsolutePath().toString())));
         List<ServerSpec> all = new ArrayList<>(specs);
         all.set(0, new ServerSpec(specs.getFirst().name(), command));
         return all;

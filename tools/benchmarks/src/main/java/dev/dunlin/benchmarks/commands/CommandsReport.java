@@ -41,19 +41,44 @@ final class CommandsReport {
         if (results.isEmpty()) {
             return;
         }
-        report.title("CPU time for one operation in us. The ratio is the better peer's time over that of the last server.");
-        report.line("%6s %11s %11s %-12s %s", "ratio", results.getFirst().judged().server(), "peer", "", "case");
-        for (CaseResult result : results.stream().sorted(Comparator.comparingDouble(CaseResult::ratio)).toList()) {
-            double own = result.judged().median();
-            result.betterPeer()
-                    .ifPresentOrElse(
-                            peer -> report.line("%6.2f %11.2f %11.2f %-12s %s", result.ratio(), own, peer.median(), peer.server(), result.name()),
-                            () -> report.line("%6s %11.2f %11s %-12s %s", "", own, "", "no peer", result.name()));
-        }
-        report.title("%-14s %6s %15s %10s %7s", "family", "cases", "geometric mean", "below " + LOSS, "worst");
+        report.title(
+                "CPU time for one operation in us. The ratio is the better peer's time over that of the last server.");
+        rows(results);
+        report.title(
+                "%-14s %6s %15s %10s %7s",
+                "family", "cases", "geometric mean", "below " + LOSS, "worst");
         List<List<CaseResult>> families = families(results);
         families.reversed().forEach(family -> summary(family.getFirst().family(), family));
         summary("all", families.stream().flatMap(List::stream).toList());
+    }
+
+    void jobs(List<CaseResult> results) {
+        report.title("Whole jobs on mixed data, in us.");
+        rows(results);
+    }
+
+    private void rows(List<CaseResult> results) {
+        report.line(
+                "%6s %11s %11s %-12s %s",
+                "ratio", results.getFirst().judged().server(), "peer", "", "case");
+        for (CaseResult result :
+                results.stream().sorted(Comparator.comparingDouble(CaseResult::ratio)).toList()) {
+            double own = result.judged().median();
+            result.betterPeer()
+                    .ifPresentOrElse(
+                            peer ->
+                                    report.line(
+                                            "%6.2f %11.2f %11.2f %-12s %s",
+                                            result.ratio(),
+                                            own,
+                                            peer.median(),
+                                            peer.server(),
+                                            result.name()),
+                            () ->
+                                    report.line(
+                                            "%6s %11.2f %11s %-12s %s",
+                                            "", own, "", "no peer", result.name()));
+        }
     }
 
     private void summary(String name, List<CaseResult> results) {
@@ -77,7 +102,9 @@ final class CommandsReport {
                 "At ten times the size %s, %d of %d cases grow more than the job and the peer's time.",
                 where, excessive.size(), all.size());
         if (!excessive.isEmpty()) {
-            report.line("%7s %7s %7s %11s %11s  %s", "time", "job", "peer", "from, us", "to, us", "case");
+            report.line(
+                    "%7s %7s %7s %11s %11s  %s",
+                    "time", "job", "peer", "from, us", "to, us", "case");
         }
         for (Growth growth : excessive) {
             report.line(

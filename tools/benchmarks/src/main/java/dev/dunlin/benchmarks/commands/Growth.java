@@ -7,10 +7,14 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 ///
 /// @param linear the table says that the job grows with the data
 record Growth(boolean onReplica, boolean linear, CaseResult usual, CaseResult tenfold) {
-    static final int FACTOR = 10;
+    private static final int FACTOR = 10;
 
     /// Cache misses and the depth of trees make the same job this much slower in larger data.
     private static final double TOLERANCE = 2.5;
+
+    static Case tenfoldOf(Case what) {
+        return what.on(what.data().resized(FACTOR * what.data().size(), what.data().keys()));
+    }
 
     /// {@return how many times as long the judged server takes}
     @JsonProperty

@@ -37,7 +37,8 @@ record Inputs(long seed, Data data, int operation, int index, int repetitions) {
         return switch (name) {
             case "=" -> Long.toString(evaluate(argument));
             case "i", "j", "n", "r" -> Long.toString(evaluate(name));
-            case "k" -> "key:" + (argument.isEmpty() ? key() : evaluate(argument) % data.keyCount());
+            case "k" ->
+                    "key:" + (argument.isEmpty() ? key() : evaluate(argument) % data.keyCount());
             case "m" -> member(element(argument));
             case "x" -> member(data.size() + position());
             case "d" -> Long.toString(integer(element(argument)));
@@ -69,14 +70,15 @@ record Inputs(long seed, Data data, int operation, int index, int repetitions) {
                         case 'r' -> pick();
                         default -> Long.parseLong(expression, at, end, 10);
                     };
-            value = switch (operator) {
-                case '+' -> value + operand;
-                case '-' -> value - operand;
-                case '*' -> value * operand;
-                case '/' -> value / operand;
-                case '%' -> value % operand;
-                default -> throw new IllegalArgumentException("no operator " + operator);
-            };
+            value =
+                    switch (operator) {
+                        case '+' -> value + operand;
+                        case '-' -> value - operand;
+                        case '*' -> value * operand;
+                        case '/' -> value / operand;
+                        case '%' -> value % operand;
+                        default -> throw new IllegalArgumentException("no operator " + operator);
+                    };
             operator = end < expression.length() ? expression.charAt(end) : '+';
             at = end + 1;
         }
@@ -111,7 +113,10 @@ record Inputs(long seed, Data data, int operation, int index, int repetitions) {
     }
 
     private static String degrees(int from, SplittableRandom random) {
-        return from + "." + Integer.toString(COORDINATE_STEPS + random.nextInt(COORDINATE_STEPS)).substring(1);
+        return from
+                + "."
+                + Integer.toString(COORDINATE_STEPS + random.nextInt(COORDINATE_STEPS))
+                        .substring(1);
     }
 
     private String letters(int length) {

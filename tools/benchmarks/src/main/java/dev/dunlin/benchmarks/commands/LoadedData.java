@@ -68,10 +68,13 @@ final class LoadedData {
     }
 
     /// Drops what the data set's own clients have received.
-    void drainClients() throws IOException {
+    ///
+    /// @return whether it has any
+    boolean drainClients() throws IOException {
         for (CaseClient client : clients) {
             client.drain();
         }
+        return !clients.isEmpty();
     }
 
     /// Empties the server, and closes the data set's own clients.
@@ -115,7 +118,9 @@ final class LoadedData {
         for (int i = 0; i < count; i++) {
             clients.add(new CaseClient(server.port()));
             clients.getLast()
-                    .begin(Requests.expand(step.words(), inputs.repetition(i, count), asker::answer));
+                    .begin(
+                            Requests.expand(
+                                    step.words(), inputs.repetition(i, count), asker::answer));
         }
     }
 }

@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
 ///
 /// Thread: one; each object reads once.
 final class StepParser {
-    private static final Pattern TOKEN = Pattern.compile("'[^']*'|\\{[^ :]+:|[}`]|(?<=^|; )~|[^ }`]+");
+    private static final Pattern TOKEN =
+            Pattern.compile("'[^']*'|\\{[^ :]+:|[}`]|(?<=^|; )~|[^ }`]+");
     private static final Pattern PLACEHOLDER =
             Pattern.compile("\\$(?:([a-z]+)|(?=\\())(?:\\(([^)]*)\\))?");
     private static final Pattern TIMES = Pattern.compile("[n0-9][-+*/n0-9]*\\*");

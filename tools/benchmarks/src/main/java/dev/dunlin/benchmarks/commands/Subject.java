@@ -50,7 +50,8 @@ final class Subject implements Closeable {
         ServerProcess replica = null;
         try {
             if (role == Role.REPLICA) {
-                primary.control().ask("CONFIG", "SET", "client-output-buffer-limit", "replica 0 0 0");
+                primary.control()
+                        .ask("CONFIG", "SET", "client-output-buffer-limit", "replica 0 0 0");
                 replica = ServerProcess.start(spec, pinning, DIRECTIVES);
                 replica.follow(primary);
                 replica.awaitWarm();
@@ -91,7 +92,8 @@ final class Subject implements Closeable {
     /// Waits until the replica, if there is one, has applied all writes.
     void awaitReplica() throws IOException {
         if (replica != null) {
-            // WAIT covers only what was logged before the last write of its client. PUBLISH is logged, but changes no key.
+            // WAIT covers only what was logged before the last write of its client. PUBLISH is
+            // logged, but changes no key.
             primary.control().ask("PUBLISH", "marker", "1");
             if (!primary.control().ask("WAIT", "1", "50000").equals("1")) {
                 throw new IOException("the replica has not kept up");

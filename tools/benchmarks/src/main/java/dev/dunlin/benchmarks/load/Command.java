@@ -38,44 +38,11 @@ public enum Command {
     ZADD              (":",     "ZADD",            request("ZADD", "zset", number(""), number("elm:"))),
     ZPOPMIN           (":*",    "FILL_ZPOPMIN",    request("ZADD", "zpopmin", number(""), number("elm:")), request("ZPOPMIN", "zpopmin")),
     LRANGE_100        ("*",     "FILL_LRANGE",     request("LRANGE", "lrange", "0", "99")),
-    LRANGE_300        ("*",     "FILL_LRANGE",     request("LRANGE", "lrange", "0", "299")),
-    LRANGE_500        ("*",     "FILL_LRANGE",     request("LRANGE", "lrange", "0", "499")),
-    LRANGE_600        ("*",     "FILL_LRANGE",     request("LRANGE", "lrange", "0", "599")),
-    /// A hundred members with scores around a random one.
-    ZRANGE            ("*",     "ZADD",            request("ZRANGE", "zset", number(""), "+inf", "BYSCORE", "LIMIT", "0", "100")),
-    ZRANK             (":$",    "ZADD",            request("ZRANK", "zset", number("elm:"))),
     XADD              ("$",     null,              request("XADD", "xadd", "MAXLEN", "~", "1000000", "*", "field", VALUE)),
-    XREADGROUP        ("$*",    null,              request("XADD", "xgroup", "MAXLEN", "~", "1000000", "*", "field", VALUE),
-                                                   request("XREADGROUP", "GROUP", "group", "reader", "COUNT", "1", "NOACK", "STREAMS", "xgroup", ">")),
-    SMEMBERS_100      ("*",     "FILL_SMEMBERS",   request("SMEMBERS", "smembers")),
-    HGETALL_100       ("*",     "FILL_HGETALL",    request("HGETALL", "hgetall")),
-    PFADD             (":",     null,              request("PFADD", "pfadd", number("elm:"))),
-    SETBIT            (":",     null,              request("SETBIT", "setbit", Word.offset(), "1")),
-    /// Takes a lock and releases it.
-    EVALSHA_UNLOCK    ("+:",    null,              request("SET", "lock", "token"), script(Script.UNLOCK, "1", "lock", "token")),
-    /// A thousand users, each allowed a hundred requests a second.
-    EVALSHA_LIMITER   (":",     null,              script(Script.LIMITER, "1", number("lim:", 1000), "1000", "100", number("req:"))),
-    EVALSHA_LOOP      (":",     null,              script(Script.LOOP, "0")),
-    EVALSHA_JOBS      ("*",     null,              script(Script.JOBS, "2", "jobs", "wait", number("job:"))),
     PUBLISH_1         (":",     null,              request("PUBLISH", Command.CHANNEL, VALUE)),
     PUBLISH_100       (":",     null,              request("PUBLISH", Command.CHANNEL, VALUE)),
     PUBLISH_1000      (":",     null,              request("PUBLISH", Command.CHANNEL, VALUE)),
 
-    /// From here to XNACK, the loads need Redis 8.8.
-    ARSET             (":",     "ARSET",           request("ARSET", "array", Word.offset(), VALUE)),
-    ARGET             ("$",     "ARSET",           request("ARGET", "array", Word.offset())),
-    ARRING            (":",     null,              request("ARRING", "ring", "10000", VALUE)),
-    ARGETRANGE_100    ("*",     "FILL_NUMBERS",    request("ARGETRANGE", "numbers", "0", "99")),
-    AROP_100          ("$",     "FILL_NUMBERS",    request("AROP", "numbers", "0", "99", "SUM")),
-    ARGREP_100        ("*",     "FILL_NUMBERS",    request("ARGREP", "numbers", "-", "+", "MATCH", "77")),
-    ARGREP_RE_100     ("*",     "FILL_NUMBERS",    request("ARGREP", "numbers", "-", "+", "RE", "^1[0-9]*7[05]$")),
-    INCREX            ("*",     null,              request("INCREX", number("cex:"), "UBOUND", "1000", "EX", "3600")),
-    /// Takes a lock and releases it.
-    DELEX             ("+:",    null,              request("SET", "lock", "token"), request("DELEX", "lock", "IFEQ", "token")),
-    XADD_IDMP         ("$",     null,              request("XADD", "xidmp", "IDMP", number("prd:", 100), number("iid:"), "MAXLEN", "~", "1000000", "*", "field", VALUE)),
-    /// Releases an entry and claims it again.
-    XNACK             (":*",    null,              request("XNACK", "xnack", "group", "FAIL", "IDS", "1", "1-1", "FORCE"),
-                                                   request("XREADGROUP", "GROUP", "group", "reader", "COUNT", "1", "CLAIM", "60000", "STREAMS", "xnack", ">")),
     /// What a client of Redis sends to have a write synced on the primary and on a replica.
     /// A replica reports its offset before it syncs, and unasked only once a second. After WAIT it has synced, so WAITAOF need not wait for that.
     SET_WAITAOF       ("+:*",   "SET",             request("SET", number("key:"), VALUE), request("WAIT", "1", "0"), request("WAITAOF", "1", "1", "0")),
@@ -84,11 +51,7 @@ public enum Command {
     /// What a cache gets: nine GET for each SET with a TTL, on keys with a Zipf distribution.
     MIXED             ("+$",    null,              mostlyReads()),
 
-    JSON_SET          ("+",     "JSON_SET",        request("JSON.SET", number("doc:"), "$", Word.Value.DOCUMENT)),
-    JSON_GET          ("$",     "JSON_SET",        request("JSON.GET", number("doc:"))),
-    JSON_FIELD        ("$",     "JSON_SET",        request("JSON.GET", number("doc:"), Documents.COUNTER_PATH)),
-    JSON_INCR         ("$",     "JSON_SET",        request("JSON.NUMINCRBY", number("doc:"), Documents.COUNTER_PATH, "1")),
-
+    FILL_JSON         ("+",     null,              request("JSON.SET", number("doc:"), "$", Word.Value.DOCUMENT)),
     FILL_LPOP         (":",     null,              request("RPUSH", "lpop", VALUE)),
     FILL_RPOP         (":",     null,              request("RPUSH", "rpop", VALUE)),
     FILL_SPOP         (":",     null,              request("SADD", "spop", number("elm:"))),
@@ -99,10 +62,7 @@ public enum Command {
     FILL_BIG_HASH     (":",     null,              request("HSET", "big hash", number("fld:"), VALUE)),
     FILL_BIG_LIST     (":",     null,              request("RPUSH", "big list", number("elm:"))),
     FILL_STREAM       ("$",     null,              request("XADD", "stream", "*", "field", VALUE)),
-    FILL_NUMBERS      (":",     null,              request("ARRING", "numbers", "100", Word.offset())),
-    FILL_LRANGE       (":",     null,              request("LPUSH", "lrange", VALUE)),
-    FILL_SMEMBERS     (":",     null,              request("SADD", "smembers", number("elm:", 100))),
-    FILL_HGETALL      (":",     null,              request("HSET", "hgetall", number("fld:", 100), VALUE));
+    FILL_LRANGE       (":",     null,              request("LPUSH", "lrange", VALUE));
     // spotless:on
 
     /// What PUBLISH sends to.
@@ -133,12 +93,6 @@ public enum Command {
             request.add(word instanceof Word each ? each : text((String) word));
         }
         return new Request(request);
-    }
-
-    private static Request script(Script script, Object... words) {
-        List<Object> request = new ArrayList<>(List.of("EVALSHA", script.sha1()));
-        request.addAll(List.of(words));
-        return request(request.toArray());
     }
 
     private static Request[] mostlyReads() {
@@ -181,15 +135,9 @@ public enum Command {
     /// {@return whether it is only a part of other tests, such as filling their keys}
     public boolean isAuxiliary() {
         return name().startsWith("FILL_")
-                || name().startsWith("JSON_")
                 || this == SET_WAITAOF
                 || this == SET_SHARED_WAITAOF
                 || this == MIXED;
-    }
-
-    /// {@return whether Redis has had it only since 8.8, or one of the releases just before}
-    public boolean needsNewestRedis() {
-        return compareTo(ARSET) >= 0 && compareTo(XNACK) <= 0;
     }
 
     /// {@return whether the length of values makes no difference to it}
@@ -201,28 +149,6 @@ public enum Command {
     /// {@return the command that fills the keys which this one works on, or null when it needs none}
     public @Nullable Command loader() {
         return loader == null ? null : valueOf(loader);
-    }
-
-    /// {@return a command to send once before the load; may be empty}
-    public List<String> preparation() {
-        return switch (this) {
-            case XREADGROUP -> List.of("XGROUP", "CREATE", "xgroup", "group", "$", "MKSTREAM");
-            case XNACK ->
-                    List.of(
-                            "EVAL",
-                            "redis.pcall('XADD', KEYS[1], '1-1', 'field', 'value') return redis.pcall('XGROUP', 'CREATE', KEYS[1], 'group', '$')",
-                            "1",
-                            "xnack");
-            case EVALSHA_UNLOCK -> load(Script.UNLOCK);
-            case EVALSHA_LIMITER -> load(Script.LIMITER);
-            case EVALSHA_LOOP -> load(Script.LOOP);
-            case EVALSHA_JOBS -> load(Script.JOBS);
-            default -> List.of();
-        };
-    }
-
-    private static List<String> load(Script script) {
-        return List.of("SCRIPT", "LOAD", script.text());
     }
 
     /// {@return how many clients listen to what it publishes}

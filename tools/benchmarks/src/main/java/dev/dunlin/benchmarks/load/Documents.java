@@ -4,10 +4,9 @@ package dev.dunlin.benchmarks.load;
 import java.util.Random;
 
 /// The JSON documents of the benchmarks: an order with as many items as fit.
+///
+/// Its member `version` comes last, so a server that scans the document for it pays for its size.
 public final class Documents {
-    /// It is the last member, so a server that scans the document pays for its size.
-    static final String COUNTER_PATH = "$.version";
-
     private static final String HEAD =
             """
             {"id":48213,"customer":{"name":"Ada Lovelace","email":"ada@example.com"},"paid":true,"coupon":null,\

@@ -29,13 +29,11 @@ final class RequestBatch {
     private final byte[] bytes;
     private final int[] keyOffsets;
     private final int[] fieldOffsets;
-    private final long[] ranges;
 
-    private RequestBatch(byte[] bytes, int[] keyOffsets, int[] fieldOffsets, long[] ranges) {
+    private RequestBatch(byte[] bytes, int[] keyOffsets, int[] fieldOffsets) {
         this.bytes = bytes;
         this.keyOffsets = keyOffsets;
         this.fieldOffsets = fieldOffsets;
-        this.ranges = ranges;
     }
 
     static RequestBatch of(Workload workload) {
@@ -52,8 +50,7 @@ final class RequestBatch {
         return new RequestBatch(
                 encoder.out.toByteArray(),
                 Arrays.copyOf(encoder.keyOffsets, encoder.count),
-                Arrays.copyOf(encoder.fieldOffsets, encoder.count),
-                Arrays.copyOf(encoder.ranges, encoder.count));
+                Arrays.copyOf(encoder.fieldOffsets, encoder.count));
     }
 
     int size() {
@@ -72,17 +69,14 @@ final class RequestBatch {
     /// Writes `number` into the `index`-th place of a copy.
     void patch(MemorySegment copy, int index, long number) {
         int field = fieldOffsets[index];
-        long inKey = ranges[index] == 0 ? number : number % ranges[index];
+        long inKey = number;
         if (field != NO_FIELD) {
             inKey = number / 10;
             copy.set(ValueLayout.JAVA_BYTE, field, (byte) ('0' + number % 10));
         }
-        boolean whole = keyOffsets[index] > 0;
-        int at = Math.abs(keyOffsets[index]);
+        int at = keyOffsets[index];
         long high = inKey / GROUP;
-        if (whole) {
-            copy.set(FOUR_DIGITS, at, DIGITS[(int) (high / GROUP)]);
-        }
+        copy.set(FOUR_DIGITS, at, DIGITS[(int) (high / GROUP)]);
         copy.set(FOUR_DIGITS, at + 4L, DIGITS[(int) (high % GROUP)]);
         copy.set(FOUR_DIGITS, at + 8L, DIGITS[(int) (inKey % GROUP)]);
     }
@@ -106,7 +100,6 @@ final class RequestBatch {
         private final byte[] value;
         private int[] keyOffsets = new int[16];
         private int[] fieldOffsets = new int[16];
-        private long[] ranges = new long[16];
         private int count;
 
         Encoder(Workload workload) {
@@ -129,9 +122,8 @@ final class RequestBatch {
                 case Word.Text(String text) -> bulk(text.getBytes(US_ASCII));
                 case Word.Value.VALUE -> bulk(value);
                 case Word.Value.DOCUMENT -> bulk(Documents.order(value.length).getBytes(US_ASCII));
-                case Word.Digits(String prefix, int digits, long range) ->
-                        number(prefix, digits, range);
-                case Word.TenthOfNumber(String prefix) -> number(prefix, NUMBER_DIGITS, 0);
+                case Word.Digits(String prefix) -> number(prefix);
+                case Word.TenthOfNumber(String prefix) -> number(prefix);
                 case Word.LastDigit(String prefix) -> {
                     bulk((prefix + "0").getBytes(US_ASCII));
                     // The digit is the last byte before the line end.
@@ -140,19 +132,16 @@ final class RequestBatch {
             }
         }
 
-        private void number(String prefix, int digits, long range) {
+        private void number(String prefix) {
             if (count == keyOffsets.length) {
                 keyOffsets = Arrays.copyOf(keyOffsets, count * 2);
                 fieldOffsets = Arrays.copyOf(fieldOffsets, count * 2);
-                ranges = Arrays.copyOf(ranges, count * 2);
             }
-            text("$" + (prefix.length() + digits) + "\r\n" + prefix);
-            // Negative: patch() writes only the last eight of twelve digits.
-            keyOffsets[count] = digits == NUMBER_DIGITS ? out.size() : -(out.size() - 4);
+            text("$" + (prefix.length() + NUMBER_DIGITS) + "\r\n" + prefix);
+            keyOffsets[count] = out.size();
             fieldOffsets[count] = NO_FIELD;
-            ranges[count] = range;
             count++;
-            text("0".repeat(digits) + "\r\n");
+            text("0".repeat(NUMBER_DIGITS) + "\r\n");
         }
 
         private void bulk(byte[] word) {

@@ -13,10 +13,8 @@ sealed interface Word {
         DOCUMENT
     }
 
-    /// A prefix and the next number in twelve digits, or its last eight.
-    ///
-    /// @param range numbers are taken modulo this; 0 for all
-    record Digits(String prefix, int digits, long range) implements Word {}
+    /// A prefix and the next number in twelve digits.
+    record Digits(String prefix) implements Word {}
 
     /// A prefix and a tenth of the next number in twelve digits; its last digit goes to the [LastDigit] that follows.
     record TenthOfNumber(String prefix) implements Word {}
@@ -29,15 +27,6 @@ sealed interface Word {
     }
 
     static Word number(String prefix) {
-        return new Digits(prefix, 12, 0);
-    }
-
-    static Word number(String prefix, long range) {
-        return new Digits(prefix, 12, range);
-    }
-
-    /// A number of nine digits that does not begin with 0.
-    static Word offset() {
-        return new Digits("1", 8, 0);
+        return new Digits(prefix);
     }
 }

@@ -10,6 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 /// Thread: one.
 public final class WorkClock {
     private static final Duration REST_WAIT_MAX = Duration.ofSeconds(1);
+    private static final Duration COMPILER_WAIT_MAX = Duration.ofSeconds(3);
     private static final long REST_POLL_NANOS = 20_000;
     private static final long COMPILER_POLL_NANOS = 1_000_000;
 
@@ -35,7 +36,8 @@ public final class WorkClock {
     public long roughNanos() throws IOException {
         while (true) {
             long total = ProcessCpu.totalNanos(pid);
-            // If a compiler has run, the total may be from before or after that, so it is read again.
+            // If a compiler has run, the total may be from before or after that, so it is read
+            // again.
             if (!update(compilers.again(pid))) {
                 return total - compilerNanos;
             }
@@ -52,9 +54,9 @@ public final class WorkClock {
         return !compilers.nanosByThread().isEmpty();
     }
 
-    /// Waits until the compilers have nothing to do, or for `limit`.
-    public void awaitCompilers(Duration limit) throws IOException {
-        awaitRest(true, limit, COMPILER_POLL_NANOS);
+    /// Waits until the compilers have nothing to do, or for some seconds.
+    public void awaitCompilers() throws IOException {
+        awaitRest(true, COMPILER_WAIT_MAX, COMPILER_POLL_NANOS);
         // On many cores, the JVM starts and ends compiler threads.
         update(ProcessCpu.ofCompilers(pid));
     }

@@ -19,9 +19,9 @@ public enum DataSet {
     /// One stream of entries with a value of 3 bytes. The name of the field does not count, because no server stores it with each entry.
     STREAM(Command.FILL_STREAM, 1, true, 3),
     /// JSON documents under keys of 16 bytes.
-    JSON_200_B(Command.JSON_SET, 1, false, 16 + 200),
-    JSON_2_KB(Command.JSON_SET, 1, false, 16 + 2000),
-    JSON_100_KB(Command.JSON_SET, 1, false, 16 + 100_000);
+    JSON_200_B(Command.FILL_JSON, 1, false, 16 + 200),
+    JSON_2_KB(Command.FILL_JSON, 1, false, 16 + 2000),
+    JSON_100_KB(Command.FILL_JSON, 1, false, 16 + 100_000);
 
     private final Command loader;
     private final int requestsPerItem;
@@ -36,7 +36,7 @@ public enum DataSet {
     }
 
     public boolean isJson() {
-        return loader == Command.JSON_SET;
+        return loader == Command.FILL_JSON;
     }
 
     Command loader() {

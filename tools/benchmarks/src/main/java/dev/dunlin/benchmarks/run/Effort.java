@@ -50,6 +50,11 @@ public record Effort(
                 OTHERS_SHARE_MAX);
     }
 
+    /// {@return this effort with another number of rounds}
+    public Effort withRounds(int wanted) {
+        return new Effort(wanted, measured, warmUp, keys, loadKeys, quietWaitMax, othersShareMax);
+    }
+
     /// {@return this effort for a server with replicas} Their CPU time counts as that of other processes, so no round is discarded.
     Effort withReplicas() {
         return new Effort(rounds, measured, warmUp, keys, loadKeys, quietWaitMax, Double.MAX_VALUE);

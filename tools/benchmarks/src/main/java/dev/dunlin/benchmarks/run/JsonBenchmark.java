@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.benchmarks.run;
 
-import dev.dunlin.benchmarks.load.Command;
-import dev.dunlin.benchmarks.load.Workload;
 import dev.dunlin.benchmarks.os.Pinning;
 import dev.dunlin.benchmarks.server.ServerSpec;
 import java.io.IOException;
@@ -11,36 +9,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/// Measures JSON documents of three sizes: writing and reading a whole one, reading and incrementing one field, and
-/// their memory.
+/// Measures the memory of JSON documents of three sizes.
 public final class JsonBenchmark {
     private static final List<DataSet> SIZES =
             Arrays.stream(DataSet.values()).filter(DataSet::isJson).toList();
-    private static final int PIPELINE = 16;
-    private static final int CLIENTS = 50;
-
-    /// With more in flight, a slow server would finish too few batches in a window.
-    private static final int IN_FLIGHT_BYTES = 4_000_000;
 
     /// The documents have this much text for each key that an [Effort] asks for.
     private static final int BYTES_PER_KEY = 100;
 
     private JsonBenchmark() {}
-
-    /// {@return the loads for a [ThroughputBenchmark]}
-    public static List<Workload> cells(Effort effort) {
-        List<Workload> cells = new ArrayList<>();
-        for (DataSet size : SIZES) {
-            int bytes = size.valueBytes();
-            long keys = documents(effort.keys(), size);
-            int forWhole = Math.min(CLIENTS, IN_FLIGHT_BYTES / PIPELINE / bytes);
-            cells.add(new Workload(Command.JSON_SET, PIPELINE, forWhole, bytes, keys));
-            cells.add(new Workload(Command.JSON_GET, PIPELINE, forWhole, bytes, keys));
-            cells.add(new Workload(Command.JSON_FIELD, PIPELINE, CLIENTS, bytes, keys));
-            cells.add(new Workload(Command.JSON_INCR, PIPELINE, CLIENTS, bytes, keys));
-        }
-        return cells;
-    }
 
     /// Measures each size on a new server, and prints the table.
     public static List<MemoryResult> memory(

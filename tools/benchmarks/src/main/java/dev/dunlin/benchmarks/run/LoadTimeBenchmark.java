@@ -40,7 +40,6 @@ public final class LoadTimeBenchmark {
     public List<LoadTimeResult> run(List<ServerSpec> specs, LoadedFile file)
             throws IOException, InterruptedException {
         List<Path> folders = new ArrayList<>();
-        Path empty = Files.createTempDirectory("dunlin-bench-");
         try {
             for (ServerSpec spec : specs) {
                 Path folder = Files.createTempDirectory("dunlin-bench-");
@@ -50,12 +49,23 @@ public final class LoadTimeBenchmark {
             if (file == LoadedFile.SAME_RDB) {
                 shareOldestDump(folders);
             }
-            return rounds(specs, file, folders, empty);
+            return measure(specs, file, folders, effort.loadKeys());
         } finally {
-            Directories.delete(empty);
             for (Path folder : folders) {
                 Directories.delete(folder);
             }
+        }
+    }
+
+    /// {@return the same for files that the caller has written, each with this many keys}
+    public List<LoadTimeResult> measure(
+            List<ServerSpec> specs, LoadedFile file, List<Path> folders, long keys)
+            throws IOException, InterruptedException {
+        Path empty = Files.createTempDirectory("dunlin-bench-");
+        try {
+            return rounds(specs, file, folders, keys, empty);
+        } finally {
+            Directories.delete(empty);
         }
     }
 
@@ -75,7 +85,7 @@ public final class LoadTimeBenchmark {
     }
 
     private List<LoadTimeResult> rounds(
-            List<ServerSpec> specs, LoadedFile file, List<Path> folders, Path empty)
+            List<ServerSpec> specs, LoadedFile file, List<Path> folders, long keys, Path empty)
             throws IOException, InterruptedException {
         List<List<Double>> emptySeconds = new ArrayList<>();
         List<List<Double>> seconds = new ArrayList<>();
@@ -91,8 +101,7 @@ public final class LoadTimeBenchmark {
                 quiet.await();
                 emptySeconds.get(index).add(start(empty, specs.get(index), LoadedFile.RDB, 0));
                 quiet.await();
-                seconds.get(index)
-                        .add(start(folders.get(index), specs.get(index), file, effort.loadKeys()));
+                seconds.get(index).add(start(folders.get(index), specs.get(index), file, keys));
             }
         }
         List<LoadTimeResult> results = new ArrayList<>();
@@ -101,7 +110,7 @@ public final class LoadTimeBenchmark {
                     new LoadTimeResult(
                             file,
                             specs.get(index).name(),
-                            effort.loadKeys(),
+                            keys,
                             bytes.get(index),
                             List.copyOf(emptySeconds.get(index)),
                             List.copyOf(seconds.get(index))));

@@ -203,10 +203,6 @@ public final class ThroughputBenchmark {
             return;
         }
         server.flush();
-        List<String> preparation = workload.command().preparation();
-        if (!preparation.isEmpty()) {
-            server.control().ask(preparation.toArray(String[]::new));
-        }
         if (loading == null) {
             return;
         }

@@ -51,18 +51,6 @@ class RequestBatchTest {
         assertThat(patched(RequestBatch.of(workload, 1))).isEqualTo(pop + push + pop);
     }
 
-    @Test
-    void givenAnOffset_whenPatched_thenItDoesNotBeginWithZero() {
-        assertThat(patched(new Workload(Command.SETBIT, 1, 1, 1, 1000), 742))
-                .isEqualTo("*4\r\n$6\r\nSETBIT\r\n$6\r\nsetbit\r\n$9\r\n100000742\r\n$1\r\n1\r\n");
-    }
-
-    @Test
-    void givenARangeOfNumbers_whenPatched_thenNumbersStayInIt() {
-        assertThat(patched(new Workload(Command.FILL_SMEMBERS, 1, 1, 1, 1000), 742))
-                .endsWith("elm:000000000042\r\n");
-    }
-
     @ParameterizedTest
     @CsvSource({"0,1,1,1", "1,0,1,1", "1,1,0,1", "1,1,1,0", "1025,1,1,1", "1,10001,1,1"})
     void givenASizeOutOfRange_whenAWorkloadIsMade_thenItSaysWhichAndWhatIsAllowed(
