@@ -164,20 +164,14 @@ final class CaseRun implements Closeable {
         measuredNanos = 0;
         boolean allMeasured = phases.size() == 1;
         long start = allMeasured ? serverNanos() : 0;
-        long spent = spentNanos();
-        long end = spent + length.toNanos();
+        long end = spentNanos() + length.toNanos();
         do {
-            long before = spent;
-            runBatch(allMeasured);
-            spent = spentNanos();
-            if (spent - before < BATCH_NANOS_ENOUGH * phases.size()) {
+            if (runBatch(allMeasured) < BATCH_NANOS_ENOUGH * phases.size()) {
                 long fitting = BATCH_BYTES_MAX * operations / measuredBytes;
                 batch = Math.clamp(fitting, 1, Math.min(4 * batch, Math.min(batchMax, prepared)));
             }
-            if (subject.data().drainClients()) {
-                spent = spentNanos();
-            }
-        } while (spent < end);
+            subject.data().drainClients();
+        } while (spentNanos() < end);
         if (allMeasured) {
             measuredNanos = serverNanos() - start;
         }
@@ -189,16 +183,21 @@ final class CaseRun implements Closeable {
         return (double) measuredBytes / operations;
     }
 
-    private void runBatch(boolean allMeasured) throws IOException {
+    /// {@return the CPU time spent on its requests, without the waits between the phases}
+    private long runBatch(boolean allMeasured) throws IOException {
+        long spent = 0;
         int first = begin(batch);
         for (Requests phase : phases) {
             boolean timed = phase.isMeasured() && !allMeasured;
             long start = timed ? serverNanos() : 0;
+            long before = spentNanos();
             long bytes = client.run(phase, first, phase.isOncePerBatch() ? 1 : next - first);
+            spent += spentNanos() - before;
             measuredNanos += timed ? serverNanos() - start : 0;
             measuredBytes += phase.isMeasured() ? bytes : 0;
         }
         operations += next - first;
+        return spent;
     }
 
     /// Takes the next operations, up to `count`.
@@ -219,8 +218,7 @@ final class CaseRun implements Closeable {
 
     /// Unlike the time of day, this does not depend on what else the machine does.
     private long spentNanos() throws IOException {
-        return subject.clock().roughNanos()
-                + ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+        return subject.roughNanos() + ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 
     @Override

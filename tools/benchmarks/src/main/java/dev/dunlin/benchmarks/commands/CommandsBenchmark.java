@@ -77,7 +77,7 @@ public final class CommandsBenchmark {
         if (parts.contains(Part.REPLICA)) {
             try (var meter = new CaseMeter(options.seed())) {
                 start(meter, specs, Role.REPLICA);
-                grow(meter, true, measure(meter, "replica", growing, CaseEffort.quick(), true));
+                grow(meter, true, measure(meter, "replica", growing, effort, true));
             }
         }
         List<CaseResult> jobs = List.of();

@@ -68,13 +68,10 @@ final class LoadedData {
     }
 
     /// Drops what the data set's own clients have received.
-    ///
-    /// @return whether it has any
-    boolean drainClients() throws IOException {
+    void drainClients() throws IOException {
         for (CaseClient client : clients) {
             client.drain();
         }
-        return !clients.isEmpty();
     }
 
     /// Empties the server, and closes the data set's own clients.

@@ -31,6 +31,7 @@ final class Subject implements Closeable {
     private final ServerProcess primary;
     private final @Nullable ServerProcess replica;
     private final WorkClock clock;
+    private final WorkClock primaryClock;
     private final LoadedData data;
 
     private Subject(ServerProcess primary, @Nullable ServerProcess replica, long seed)
@@ -38,6 +39,7 @@ final class Subject implements Closeable {
         this.primary = primary;
         this.replica = replica;
         clock = new WorkClock(measured().pid());
+        primaryClock = new WorkClock(primary.pid());
         data = new LoadedData(primary, seed);
     }
 
@@ -87,6 +89,11 @@ final class Subject implements Closeable {
 
     WorkClock clock() {
         return clock;
+    }
+
+    /// {@return the rough CPU time of the replica, if there is one, and of the primary}
+    long roughNanos() throws IOException {
+        return clock.roughNanos() + (replica == null ? 0 : primaryClock.roughNanos());
     }
 
     /// Waits until the replica, if there is one, has applied all writes.
