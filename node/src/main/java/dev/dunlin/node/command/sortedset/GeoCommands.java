@@ -10,6 +10,7 @@ import static dev.dunlin.node.command.args.Flag.WRITE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.formats.number.DoubleParser;
+import dev.dunlin.formats.number.FixedPoint;
 import dev.dunlin.node.acl.Need;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
@@ -24,6 +25,7 @@ import dev.dunlin.store.value.geo.Geohash;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /// GEOADD and the other geo commands. A position is a member of a sorted set, and its score is its
@@ -145,23 +147,17 @@ public final class GeoCommands {
     }
 
     private static void replyCoordinate(ReplyWriter reply, double degrees) {
-        BigDecimal digits =
-                new BigDecimal(degrees)
-                        .setScale(COORDINATE_DIGITS, RoundingMode.HALF_EVEN)
-                        .stripTrailingZeros();
-        byte[] text = digits.toPlainString().getBytes(UTF_8);
-        if (reply.resp3()) {
-            reply.raw(("," + new String(text, UTF_8) + "\r\n").getBytes(UTF_8));
-        } else {
-            reply.bulk(text);
+        byte[] text = new byte[FixedPoint.BYTES_MAX];
+        int bytes = FixedPoint.write(degrees, COORDINATE_DIGITS, text);
+        while (text[bytes - 1] == '0') {
+            bytes--;
         }
+        reply.number(Arrays.copyOf(text, text[bytes - 1] == '.' ? bytes - 1 : bytes));
     }
 
     static void replyDistance(ReplyWriter reply, double distance) {
-        reply.bulk(
-                new BigDecimal(distance)
-                        .setScale(DISTANCE_DIGITS, RoundingMode.HALF_EVEN)
-                        .toPlainString());
+        byte[] text = new byte[FixedPoint.BYTES_MAX];
+        reply.bulk(Arrays.copyOf(text, FixedPoint.write(distance, DISTANCE_DIGITS, text)));
     }
 
     // Handlers
@@ -267,13 +263,14 @@ public final class GeoCommands {
         }
     }
 
-    private static String text(long bits) {
-        var text = new StringBuilder();
+    private static byte[] text(long bits) {
+        byte[] text = new byte[HASH_CHARS];
         int total = 2 * Geohash.STEPS;
         for (int i = 1; i < HASH_CHARS; i++) {
-            text.append(BASE32.charAt((int) (bits >>> (total - BASE32_BITS * i)) & 31));
+            text[i - 1] = (byte) BASE32.charAt((int) (bits >>> (total - BASE32_BITS * i)) & 31);
         }
-        return text.append('0').toString();
+        text[HASH_CHARS - 1] = '0';
+        return text;
     }
 
     /// The key specifications find the first STORE, but it is the last that counts.

@@ -5,7 +5,7 @@ import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
-import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.command.sortedset.FoundPlaces.Place;
 import dev.dunlin.node.command.support.WorkLimit;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
@@ -13,8 +13,6 @@ import dev.dunlin.store.value.collection.SortedSetBuilder;
 import dev.dunlin.store.value.collection.SortedSetValue;
 import dev.dunlin.store.value.geo.GeoArea;
 import dev.dunlin.store.value.geo.Geohash;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 
 /// GEOSEARCH, GEORADIUS and their variants: places in a circle, a box or a polygon.
@@ -28,11 +26,6 @@ final class GeoSearchCommands {
     private static final int CHUNK = 64;
 
     private GeoSearchCommands() {}
-
-    /// A place that was found.
-    @SuppressWarnings("ArrayRecordComponent") // Nobody else keeps it.
-    private record Place(
-            byte[] member, double score, double distance, double longitude, double latitude) {}
 
     static void geosearch(CommandContext ctx, Args args, ReplyWriter reply) {
         run(ctx, args, 1, GeoSearchRequest.Form.SEARCH, reply);
@@ -83,16 +76,18 @@ final class GeoSearchCommands {
             var result = new SortedSetBuilder(ctx.keyspace());
             long scratch = 0;
             for (Place place : places) {
-                scratch = Math.max(scratch, place.member.length);
+                scratch = Math.max(scratch, place.member().length);
             }
             int block = ctx.keyspace().allocator().allocate(Math.max(1, scratch));
             long address = ctx.keyspace().allocator().address(block);
             for (Place place : places) {
-                Memory.copyIn(place.member, 0, address, place.member.length);
+                Memory.copyIn(place.member(), 0, address, place.member().length);
                 result.add(
                         address,
-                        place.member.length,
-                        request.storesDistance() ? place.distance / request.unit() : place.score);
+                        place.member().length,
+                        request.storesDistance()
+                                ? place.distance() / request.unit()
+                                : place.score());
             }
             ctx.keyspace().allocator().free(block);
             reply.integer(SortedSets.store(ctx, args, request.storeKey(), result, places.size()));
@@ -101,56 +96,38 @@ final class GeoSearchCommands {
 
     private static List<Place> search(
             CommandContext ctx, SortedSetValue set, GeoSearchRequest request) {
-        List<Place> found = new ArrayList<>();
+        var found = new FoundPlaces(request);
         GeoArea area = request.area();
-        var room = new HeapRoom();
-        long enough = request.any() ? request.count() : Long.MAX_VALUE;
+
         area.forEachRange((from, to) -> {
             int first = set.rankOfScore((double) from, false);
             int last = set.rankOfScore((double) to, false);
             if (area.stepsPerPlace() > 1) {
                 WorkLimit.requireSteps(ctx, (double) (last - first) * area.stepsPerPlace());
             }
-            for (int rank = first; rank < last && found.size() < enough; rank += CHUNK) {
+            for (int rank = first; rank < last && !found.areEnough(); rank += CHUNK) {
                 set.forEach(
                         rank,
                         Math.min(CHUNK, last - rank),
                         false,
                         element -> {
-                            if (found.size() < enough) {
-                                addIfInside(area, element, found, room);
+                            if (!found.areEnough()) {
+                                addIfInside(area, element, found);
                             }
                         });
             }
-            return found.size() < enough;
+            return !found.areEnough();
         });
-        if (request.sort() != GeoSearchRequest.Sort.NONE) {
-            Comparator<Place> byDistance = Comparator.comparingDouble(Place::distance);
-            found.sort(
-                    request.sort() == GeoSearchRequest.Sort.ASCENDING
-                            ? byDistance
-                            : byDistance.reversed());
-        }
-        return request.count() > 0 && request.count() < found.size()
-                ? found.subList(0, (int) request.count())
-                : found;
+        return found.result();
     }
 
-    private static void addIfInside(
-            GeoArea area, SortedSetValue element, List<Place> found, HeapRoom room) {
+    private static void addIfInside(GeoArea area, SortedSetValue element, FoundPlaces found) {
         long bits = (long) element.score();
         double longitude = Geohash.longitude(bits, Geohash.STEPS);
         double latitude = Geohash.latitude(bits, Geohash.STEPS);
         double distance = area.distance(longitude, latitude);
         if (distance != GeoArea.OUTSIDE) {
-            found.add(
-                    new Place(
-                            room.keep(
-                                    HeapRoom.copy(element.memberAddress(), element.memberBytes())),
-                            element.score(),
-                            distance,
-                            longitude,
-                            latitude));
+            found.add(element, distance, longitude, latitude);
         }
     }
 
@@ -164,15 +141,15 @@ final class GeoSearchCommands {
             if (options > 0) {
                 reply.array(options + 1L);
             }
-            reply.bulk(place.member);
+            reply.bulk(place.member());
             if (request.withDistance()) {
-                GeoCommands.replyDistance(reply, place.distance / request.unit());
+                GeoCommands.replyDistance(reply, place.distance() / request.unit());
             }
             if (request.withHash()) {
-                reply.integer((long) place.score);
+                reply.integer((long) place.score());
             }
             if (request.withPlace()) {
-                GeoCommands.replyPlace(reply, place.longitude, place.latitude);
+                GeoCommands.replyPlace(reply, place.longitude(), place.latitude());
             }
         }
     }

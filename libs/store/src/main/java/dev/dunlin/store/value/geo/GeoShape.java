@@ -21,10 +21,16 @@ public record GeoShape(
     @Override
     public double distance(double otherLongitude, double otherLatitude) {
         if (circle) {
+            if (Geohash.isSurelyFarther(
+                    longitude, latitude, otherLongitude, otherLatitude, widthMeters)) {
+                return OUTSIDE;
+            }
             double distance = Geohash.distance(longitude, latitude, otherLongitude, otherLatitude);
             return distance > widthMeters ? OUTSIDE : distance;
         }
         if (Geohash.latitudeDistance(otherLatitude, latitude) > heightMeters / 2
+                || Geohash.isSurelyFarther(
+                        otherLongitude, otherLatitude, longitude, otherLatitude, widthMeters / 2)
                 || Geohash.distance(otherLongitude, otherLatitude, longitude, otherLatitude)
                         > widthMeters / 2) {
             return OUTSIDE;

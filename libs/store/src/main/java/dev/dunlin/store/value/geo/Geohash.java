@@ -26,6 +26,7 @@ public final class Geohash {
     private static final double MERCATOR_MAX = 20037726.37;
     private static final double RADIANS = Math.PI / 180.0;
     private static final double FULL_LATITUDE_MAX = 90;
+    private static final double ROUNDING_MARGIN = 1 + 1e-9;
     private static final long EVEN_BITS = 0x5555_5555_5555_5555L;
     private static final long ODD_BITS = 0xAAAA_AAAA_AAAA_AAAAL;
 
@@ -116,6 +117,32 @@ public final class Geohash {
         double u = Trigonometry.sin((to - from) / 2);
         double a = u * u + Trigonometry.cos(from) * Trigonometry.cos(to) * v * v;
         return 2.0 * EARTH_RADIUS_METERS * Trigonometry.asin(Math.sqrt(a));
+    }
+
+    /// A quick test that spares most positions outside an area the work of [#distance]. It uses lower bounds of the sines and the
+    /// cosines, and that an angle is at least its sine.
+    ///
+    /// @return true only if the distance is more than `meters`
+    static boolean isSurelyFarther(
+            double longitude,
+            double latitude,
+            double otherLongitude,
+            double otherLatitude,
+            double meters) {
+        double u = sinMin(Math.abs(radians(otherLatitude) - radians(latitude)) / 2);
+        double v = sinMin(Math.abs(radians(otherLongitude) - radians(longitude)) / 2);
+        double across = v * cosMin(latitude) * (v * cosMin(otherLatitude));
+        double sineMax = meters * (ROUNDING_MARGIN / (2 * EARTH_RADIUS_METERS));
+        return u * u + across > sineMax * sineMax;
+    }
+
+    private static double sinMin(double angle) {
+        return Math.max(0, angle * (1 - angle * angle * (1.0 / 6)));
+    }
+
+    private static double cosMin(double degrees) {
+        double square = radians(degrees) * radians(degrees);
+        return Math.max(0, 1 + square * (-1.0 / 2 + square * (1.0 / 24 - square * (1.0 / 720))));
     }
 
     /// {@return metres between two latitudes}
