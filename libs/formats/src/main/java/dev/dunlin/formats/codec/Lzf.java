@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.formats.codec;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /// LZF, the compression of long strings in RDB files and DUMP payloads.
@@ -23,7 +26,30 @@ public final class Lzf {
     private static final int MATCH_MAX = 264;
     private static final int MATCH_MIN = 3;
 
+    private static final VarHandle I64 =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
     private Lzf() {}
+
+    /// Copies a short run in whole words if both ranges have room for that, which is faster than an exact copy. Bytes after the
+    /// run may be overwritten. In the same array, the run must end before its copy begins.
+    private static void copy(
+            byte[] source,
+            int from,
+            int sourceEnd,
+            byte[] target,
+            int to,
+            int targetEnd,
+            int bytes) {
+        if (bytes <= 2 * Long.BYTES
+                && sourceEnd - from >= 2 * Long.BYTES
+                && targetEnd - to >= 2 * Long.BYTES) {
+            I64.set(target, to, (long) I64.get(source, from));
+            I64.set(target, to + Long.BYTES, (long) I64.get(source, from + Long.BYTES));
+        } else {
+            System.arraycopy(source, from, target, to, bytes);
+        }
+    }
 
     /// How a decompression ended. Anything but [#OK] means corrupt input, and the target holds garbage.
     public enum Outcome {
@@ -61,7 +87,7 @@ public final class Lzf {
                 if (literals > outEnd - out) {
                     return Outcome.OUTPUT_OVERFLOW;
                 }
-                System.arraycopy(source, in, target, out, literals);
+                copy(source, in, inEnd, target, out, outEnd, literals);
                 in += literals;
                 out += literals;
                 continue;
@@ -85,7 +111,7 @@ public final class Lzf {
                 return Outcome.OUTPUT_OVERFLOW;
             }
             if (out - from >= bytes) {
-                System.arraycopy(target, from, target, out, bytes);
+                copy(target, from, outEnd, target, out, outEnd, bytes);
                 out += bytes;
             } else {
                 for (int end = out + bytes; out < end; ) {
@@ -153,11 +179,7 @@ public final class Lzf {
                     in += Math.min(STEP_MAX, 1 + ((in - literalsFrom) >>> SKIP_SHIFT));
                     continue;
                 }
-                int matchMax = Math.min(MATCH_MAX, inEnd - in);
-                int match = MATCH_MIN;
-                while (match < matchMax && source[seen + match] == source[in + match]) {
-                    match++;
-                }
+                int match = matchBytes(source, seen, in, Math.min(MATCH_MAX, inEnd - in));
                 out = literals(source, literalsFrom, in, target, out, outEnd);
                 if (out < 0 || out + 3 > outEnd) {
                     out = -1;
@@ -182,6 +204,22 @@ public final class Lzf {
             return out < 0 ? 0 : out - targetIndex;
         }
 
+        /// {@return how many bytes are the same at two places, of which the first [#MATCH_MIN] are known to be}
+        private static int matchBytes(byte[] source, int seen, int in, int bytesMax) {
+            int match = MATCH_MIN;
+            for (; match + Long.BYTES <= bytesMax; match += Long.BYTES) {
+                long difference =
+                        (long) I64.get(source, seen + match) ^ (long) I64.get(source, in + match);
+                if (difference != 0) {
+                    return match + Long.numberOfTrailingZeros(difference) / Byte.SIZE;
+                }
+            }
+            while (match < bytesMax && source[seen + match] == source[in + match]) {
+                match++;
+            }
+            return match;
+        }
+
         /// {@return where to write next, or -1 when the literals do not fit}
         private static int literals(
                 byte[] source, int from, int to, byte[] target, int out, int outEnd) {
@@ -191,7 +229,7 @@ public final class Lzf {
                     return -1;
                 }
                 target[out++] = (byte) (run - 1);
-                System.arraycopy(source, from, target, out, run);
+                copy(source, from, source.length, target, out, outEnd, run);
                 from += run;
                 out += run;
             }

@@ -4,6 +4,7 @@ package dev.dunlin.formats.rdb;
 import dev.dunlin.formats.codec.IntegerText;
 import dev.dunlin.formats.codec.Lzf;
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.number.Decimal;
 import io.netty.buffer.ByteBuf;
 import java.util.function.LongConsumer;
 
@@ -63,8 +64,7 @@ public final class RdbEncoder {
     /// Appends a string that is in native memory.
     public void string(ByteBuf out, long address, int bytes) {
         if (bytes <= INTEGER_TEXT_BYTES_MAX) {
-            Memory.copyOut(address, digits, 0, bytes);
-            if (integer(out, digits, 0, bytes)) {
+            if (Decimal.isLong(address, bytes) && integer(out, Decimal.parseLong(address, bytes))) {
                 return;
             }
         } else if (isCompressible(bytes)) {
@@ -80,7 +80,8 @@ public final class RdbEncoder {
     /// Appends a string.
     public void string(ByteBuf out, byte[] text, int index, int bytes) {
         if (bytes <= INTEGER_TEXT_BYTES_MAX) {
-            if (integer(out, text, index, bytes)) {
+            if (IntegerText.isCanonical(text, index, bytes)
+                    && integer(out, IntegerText.parse(text, index, bytes))) {
                 return;
             }
         } else if (isCompressible(bytes) && compressed(out, text, index, bytes)) {
@@ -112,7 +113,9 @@ public final class RdbEncoder {
 
     /// Appends the decimal text of an integer.
     public void string(ByteBuf out, long value) {
-        string(out, digits, 0, IntegerText.write(value, digits, 0));
+        if (!integer(out, value)) {
+            string(out, digits, 0, IntegerText.write(value, digits, 0));
+        }
     }
 
     /// Appends bytes of native memory as they are: a piece of a long string whose length was appended before.
@@ -131,11 +134,8 @@ public final class RdbEncoder {
         out.writerIndex(index + bytes);
     }
 
-    private boolean integer(ByteBuf out, byte[] text, int index, int bytes) {
-        if (!IntegerText.isCanonical(text, index, bytes)) {
-            return false;
-        }
-        long value = IntegerText.parse(text, index, bytes);
+    /// {@return whether the integer is short enough to be written as one}
+    private static boolean integer(ByteBuf out, long value) {
         if (value == (byte) value) {
             out.writeByte(0xc0);
             out.writeByte((int) value);
