@@ -127,12 +127,13 @@ enum HashMethods implements TypeMethods<ValueSlice.OfHash> {
             return true;
         }
         HashValue hash = to.open(to.values.hashes());
+        hash.expect(slice.count());
         for (int i = 0; i < elements.size(); i += slice.timed() ? 3 : 2) {
             if (!hash.put(elements.get(i), elements.get(i + 1))) {
                 return false;
             }
             // Expired fields are loaded too. A primary deletes them later, and logs that.
-            long timeMs = slice.timed() ? elements.get(i + 2).view().getLong() : HashValue.NO_TIME;
+            long timeMs = slice.timed() ? elements.get(i + 2).number() : HashValue.NO_TIME;
             if (timeMs != HashValue.NO_TIME) {
                 hash.expireIfPresent(elements.get(i), timeMs);
             }

@@ -59,7 +59,12 @@ enum ListMethods implements TypeMethods<ValueSlice.OfList> {
 
     @Override
     public boolean load(LoadTarget to, ValueSlice.OfList slice) {
-        to.open(to.values.lists()).pushAll(slice.elements());
+        ListValue list = to.open(to.values.lists());
+        if (slice.packed()) {
+            list.pushListpack(slice.elements().getFirst().array());
+        } else {
+            list.pushAll(slice.elements());
+        }
         return true;
     }
 }

@@ -57,15 +57,18 @@ enum SetMethods implements TypeMethods<ValueSlice.OfSet> {
 
     @Override
     public boolean load(LoadTarget to, ValueSlice.OfSet slice) {
-        if (slice.packed()) {
-            to.attach(to.values.setDrafts().draftOf(slice.elements().getFirst().array()));
-            return true;
+        if (!to.isNew()) {
+            return to.open(to.values.sets()).addAll(slice.elements());
         }
-        SetValue set = to.open(to.values.sets());
+        SetValue draft = to.values.setDrafts();
+        Blob first = slice.elements().getFirst();
         boolean unique = true;
-        for (Blob member : slice.elements()) {
-            unique &= set.add(member);
+        switch (slice.form()) {
+            case INTSET -> draft.draftOfIntset(first);
+            case LISTPACK -> draft.draftOfListpack(first);
+            case MEMBERS -> unique = draft.draftFor(slice.count(), first).addAll(slice.elements());
         }
+        to.attach(draft);
         return unique;
     }
 }

@@ -12,7 +12,6 @@ import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.value.Values;
 import dev.dunlin.store.value.collection.SortedSetValue;
-import java.util.List;
 
 /// Sorted sets, which include geospatial indexes.
 enum SortedSetMethods implements TypeMethods<ValueSlice.OfSortedSet> {
@@ -57,17 +56,12 @@ enum SortedSetMethods implements TypeMethods<ValueSlice.OfSortedSet> {
 
     @Override
     public boolean load(LoadTarget to, ValueSlice.OfSortedSet slice) {
-        List<Blob> elements = slice.elements();
-        SortedSetValue set = to.open(to.values.sortedSets());
-        int longest = 0;
-        for (int i = 0; i < elements.size(); i += 2) {
-            longest = Math.max(longest, elements.get(i).bytes());
+        if (!slice.packed()) {
+            return to.open(to.values.sortedSets()).addAll(slice.elements(), slice.count());
         }
-        set.expect(slice.count(), longest);
-        boolean unique = true;
-        for (int i = 0; i < elements.size(); i += 2) {
-            unique &= set.put(elements.get(i), elements.get(i + 1).view().getDouble());
-        }
-        return unique;
+        Blob listpack = slice.elements().getFirst();
+        listpack.copyTo(to.block(ValueKind.ZSET_LISTPACK, listpack.bytes()));
+        to.open(to.values.sortedSets()).applyLimits();
+        return true;
     }
 }

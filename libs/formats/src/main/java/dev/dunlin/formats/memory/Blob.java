@@ -3,6 +3,8 @@ package dev.dunlin.formats.memory;
 
 import dev.dunlin.base.Invariant;
 import io.netty.buffer.ByteBuf;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -17,6 +19,8 @@ public final class Blob {
     public static final int LONG_BYTES = 1 << 20;
 
     private static final byte[] NO_BYTES = {};
+    private static final VarHandle I64 =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     public static final Blob EMPTY = of(NO_BYTES);
 
     private final byte[] array;
@@ -48,11 +52,14 @@ public final class Blob {
 
     /// {@return eight bytes, little-endian}
     public static Blob ofNumber(long number) {
-        return of(
-                ByteBuffer.allocate(Long.BYTES)
-                        .order(ByteOrder.LITTLE_ENDIAN)
-                        .putLong(number)
-                        .array());
+        byte[] bytes = new byte[Long.BYTES];
+        I64.set(bytes, 0, number);
+        return of(bytes);
+    }
+
+    /// {@return what [#ofNumber] was given}
+    public long number() {
+        return (long) I64.get(array, 0);
     }
 
     public int bytes() {

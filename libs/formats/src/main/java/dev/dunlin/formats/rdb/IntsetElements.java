@@ -58,11 +58,18 @@ final class IntsetElements extends PackedElements {
             throw decoder.corrupt(
                     "intset: " + count + " elements of " + width + " bytes in " + blob().bytes());
         }
-        for (int index = HEADER_BYTES + width; index < blob().bytes(); index += width) {
-            if (valueAt(index - width) >= valueAt(index)) {
+        long lowest = valueAt(HEADER_BYTES);
+        long highest = lowest;
+        for (int i = 1; i < (int) count; i++) {
+            int index = HEADER_BYTES + i * width;
+            long value = valueAt(index);
+            if (highest >= value) {
                 throw decoder.corrupt("intset: not in ascending order, at " + index);
             }
+            highest = value;
         }
         setCount(count);
+        long halfWidthMax = (1L << (4 * width - 1)) - 1;
+        setCanonical(width == Short.BYTES || lowest < ~halfWidthMax || highest > halfWidthMax);
     }
 }

@@ -106,8 +106,19 @@ public final class ListpackElements extends PackedElements {
         }
         int index = HEADER_BYTES;
         int elements = 0;
+        boolean canonical = true;
         while (index < end) {
             int lead = u8(index);
+            int shortBytes = lead - 0x7f;
+            // Most elements are short strings, whose back length is one byte.
+            if ((lead & 0xc0) == 0x80
+                    && shortBytes < end - index
+                    && u8(index + shortBytes) == shortBytes) {
+                canonical &= !isIntegerText(index + 1, shortBytes - 1);
+                index += shortBytes + 1;
+                elements++;
+                continue;
+            }
             int header = lead < 0xe0 ? 1 : lead < 0xf0 ? 2 : 5;
             if (lead > 0xf4) {
                 throw decoder.corrupt("listpack: byte " + lead + " is no encoding, at " + index);
@@ -124,6 +135,7 @@ public final class ListpackElements extends PackedElements {
             if (!isBacklen(from, back, encoded)) {
                 throw decoder.corrupt("listpack: wrong back length, at " + index);
             }
+            canonical &= isShortest(index, lead, (int) encoded);
             index = from + back;
             elements++;
         }
@@ -133,6 +145,32 @@ public final class ListpackElements extends PackedElements {
                     "listpack: " + stated + " elements stated, " + elements + " found");
         }
         setCount(elements);
+        setCanonical(canonical && stated == Math.min(elements, COUNT_UNKNOWN));
+    }
+
+    /// {@return whether an integer or a long string has no shorter encoding}
+    private boolean isShortest(int index, int lead, int encoded) {
+        if ((lead & 0xf0) == 0xe0) {
+            return encoded - 2 >= 64;
+        }
+        return lead == 0xf0 ? encoded - 5 >= 4096 : encoded == integerBytes(integer(index, lead));
+    }
+
+    /// {@return how many bytes the shortest encoding of an integer takes}
+    public static int integerBytes(long value) {
+        if (value >= 0 && value <= 127) {
+            return 1;
+        }
+        if (value >= -4096 && value <= 4095) {
+            return 2;
+        }
+        if (value == (short) value) {
+            return 3;
+        }
+        if (value >= -(1 << 23) && value < 1 << 23) {
+            return 4;
+        }
+        return value == (int) value ? 5 : 9;
     }
 
     private boolean isBacklen(int index, int bytes, long expected) {

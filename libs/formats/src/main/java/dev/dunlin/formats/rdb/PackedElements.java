@@ -15,8 +15,8 @@ abstract class PackedElements implements Elements {
     /// Where the next element starts.
     int cursor;
 
-    private final byte[] digits = new byte[IntegerText.TEXT_BYTES_MAX];
     private long count;
+    private boolean storable;
     private boolean integer;
     private long value;
     private int textIndex;
@@ -59,21 +59,57 @@ abstract class PackedElements implements Elements {
         return blob;
     }
 
-    /// {@return a hash of the current element's text; only for a blob on the heap}
-    final long hash() {
-        if (!integer) {
-            return hash(blob.array(), textIndex, textBytes);
-        }
-        return hash(digits, 0, IntegerText.write(value, digits, 0));
+    /// {@return where the current element is in the blob, unless it [#isInteger]}
+    final int textIndex() {
+        return textIndex;
     }
 
-    private static long hash(byte[] text, int index, int bytes) {
-        long hash = bytes;
-        for (int i = index; i < index + bytes; i++) {
-            hash = (hash ^ text[i]) * 0x9e3779b97f4a7c15L;
-            hash ^= hash >>> 32;
+    final int textBytes() {
+        return textBytes;
+    }
+
+    /// {@return whether the blob is on the Java heap, has elements, and encodes them exactly as a node would}
+    final boolean isStorable() {
+        return storable;
+    }
+
+    /// Call this after [#setCount].
+    final void setCanonical(boolean canonical) {
+        storable = canonical && count > 0 && !blob.isNative();
+    }
+
+    /// {@return a hash of the current element's text; only for a blob on the heap}
+    final long hash() {
+        if (integer) {
+            return mix(value);
         }
-        return hash;
+        if (isIntegerText(textIndex, textBytes)) {
+            return mix(IntegerText.parse(blob.array(), textIndex, textBytes));
+        }
+        int end = textIndex + textBytes;
+        long hash = (long) textBytes << 56;
+        if (textBytes < Long.BYTES) {
+            for (int i = 0; i < textBytes; i++) {
+                hash |= (long) u8(textIndex + i) << (8 * i);
+            }
+            return mix(hash);
+        }
+        for (int at = textIndex; at < end - Long.BYTES; at += Long.BYTES) {
+            hash = mix(hash ^ i64(at));
+        }
+        return mix(hash ^ i64(end - Long.BYTES));
+    }
+
+    private static long mix(long bits) {
+        long product = (bits ^ (bits >>> 32)) * 0x9e3779b97f4a7c15L;
+        return product ^ (product >>> 29);
+    }
+
+    /// {@return whether a text in the blob could be stored as an integer; false if the blob is not on the heap}
+    final boolean isIntegerText(int index, int bytes) {
+        return u8(index) <= '9'
+                && !blob.isNative()
+                && IntegerText.isCanonical(blob.array(), index, bytes);
     }
 
     final void setCount(long elements) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread: one reader.
 public final class PayloadReader implements RdbSource {
     /// Copying a payload of this length costs less than the buffer for reading it in place.
-    private static final int COPIED_BYTES_MAX = 4096;
+    private static final int COPIED_BYTES_MAX = 64 << 10;
 
     private final int bytes;
     private final boolean newerVersions;

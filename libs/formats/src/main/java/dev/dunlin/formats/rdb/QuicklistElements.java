@@ -3,6 +3,7 @@ package dev.dunlin.formats.rdb;
 
 import dev.dunlin.formats.memory.Blob;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /// The elements of a list that is stored as a series of nodes: packed blobs or, for large ones, single elements.
 final class QuicklistElements implements Elements {
@@ -18,6 +19,8 @@ final class QuicklistElements implements Elements {
     /// The current node, without any elements left between two nodes.
     private Elements node;
 
+    private long leftInNode;
+
     QuicklistElements(RdbDecoder decoder, long nodes, boolean withContainers) {
         this.decoder = decoder;
         this.withContainers = withContainers;
@@ -32,14 +35,43 @@ final class QuicklistElements implements Elements {
 
     @Override
     public boolean next() throws IOException {
-        while (!node.next()) {
+        if (!reachElement()) {
+            return false;
+        }
+        leftInNode--;
+        return node.next();
+    }
+
+    /// Reads nodes until one has an element left. {@return false at the end of the list}
+    private boolean reachElement() throws IOException {
+        while (leftInNode == 0) {
+            // A long element must not stay on the heap while the next node is read.
+            node = new StringElements(decoder, 0);
             if (nodesLeft == 0) {
                 return false;
             }
             nodesLeft--;
             node = readNode();
+            leftInNode = node.count();
         }
         return true;
+    }
+
+    boolean isBetweenNodes() {
+        return leftInNode == 0;
+    }
+
+    /// See [RdbValue.ListElements#nextListpack].
+    @Nullable Blob nextListpack(int bytesMax) throws IOException {
+        if (isBetweenNodes()
+                && reachElement()
+                && node instanceof ListpackElements listpack
+                && listpack.isStorable()
+                && listpack.blob().bytes() <= bytesMax) {
+            leftInNode = 0;
+            return listpack.blob();
+        }
+        return null;
     }
 
     @Override
@@ -63,7 +95,7 @@ final class QuicklistElements implements Elements {
 
     /// A node that is a single element.
     private static final class Single implements Elements {
-        private Blob element;
+        private final Blob element;
         private boolean taken;
 
         Single(Blob element) {
@@ -78,7 +110,7 @@ final class QuicklistElements implements Elements {
         @Override
         public boolean next() {
             if (taken) {
-                element = Blob.EMPTY;
+
                 return false;
             }
             taken = true;

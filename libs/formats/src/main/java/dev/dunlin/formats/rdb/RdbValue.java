@@ -3,10 +3,7 @@ package dev.dunlin.formats.rdb;
 
 import dev.dunlin.formats.memory.Blob;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The value of a key.
@@ -16,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// element ([Blob#isNative]) is valid only until its cursor moves on.
 ///
 /// Duplicate elements are not detected here, because the code that stores them finds duplicates at no extra cost. The exceptions
-/// are a packed hash and an intset ([Collection#blob]), which may be stored as a whole.
+/// are packed collections ([Collection#blob]), which may be stored as a whole.
 public sealed interface RdbValue
         permits LongString,
                 RdbValue.Collection,
@@ -54,8 +51,8 @@ public sealed interface RdbValue
             }
         }
 
-        /// {@return the whole collection as one blob that passed every check and has no duplicates; null when the file does not
-        /// contain it in a form that can be stored as it is}
+        /// {@return the whole collection as one blob on the Java heap that passed every check and has no duplicates; null when the
+        /// file does not contain it exactly as a node would encode it} Only valid before the first element is read.
         default @Nullable Blob blob() {
             return null;
         }
@@ -185,24 +182,12 @@ public sealed interface RdbValue
                     throw decoder.corrupt("elements where fields, values and TTLs are expected");
                 }
                 this.count = packed.count() / 3;
-                if (DuplicateFields.isWorthLooking(packed, count) && hasDuplicates(packed)) {
+                if (DuplicateFields.isWorthLooking(packed, count)
+                        && DuplicateFields.any(packed, 3)) {
                     throw decoder.corrupt("a hash with a field twice");
                 }
             }
             this.left = count;
-        }
-
-        private static boolean hasDuplicates(PackedElements listpack) {
-            Set<ByteBuffer> seen = new HashSet<>();
-            int start = listpack.cursor;
-            boolean twice = false;
-            while (listpack.next()) {
-                twice |= !seen.add(listpack.element().view());
-                listpack.next();
-                listpack.next();
-            }
-            listpack.cursor = start;
-            return twice;
         }
 
         @Override
@@ -293,6 +278,20 @@ public sealed interface RdbValue
             return elements.count() == 0;
         }
 
+        /// Takes the next elements as one listpack, if the file has them in a node that can be stored as it is.
+        ///
+        /// @return null if the next element must be read with [#next]
+        @Nullable Blob nextListpack(int bytesMax) throws IOException {
+            return elements instanceof QuicklistElements nodes
+                    ? nodes.nextListpack(bytesMax)
+                    : null;
+        }
+
+        /// {@return whether [#nextListpack] is worth a try}
+        boolean isBetweenNodes() {
+            return elements instanceof QuicklistElements nodes && nodes.isBetweenNodes();
+        }
+
         @Override
         public boolean next() throws IOException {
             return elements.next();
@@ -319,12 +318,9 @@ public sealed interface RdbValue
         private final RdbType type;
         private final Elements elements;
 
-        private final @Nullable Blob intset;
-
-        SetMembers(RdbType type, Elements elements, @Nullable Blob intset) {
+        SetMembers(RdbType type, Elements elements) {
             this.type = type;
             this.elements = elements;
-            this.intset = intset;
         }
 
         @Override
@@ -352,10 +348,20 @@ public sealed interface RdbValue
             return elements.element();
         }
 
-        /// {@return all members as one intset; null when the file contains them in another form}
+        /// {@return an intset or a listpack, as [#type] says}
         @Override
         public @Nullable Blob blob() {
-            return intset;
+            if (!(elements instanceof PackedElements packed) || !packed.isStorable()) {
+                return null;
+            }
+            if (type == RdbType.SET_INTSET) {
+                return packed.blob();
+            }
+            // A set that begins with integers is an intset at first, which reorders them.
+            int start = packed.cursor;
+            boolean beginsWithText = packed.next() && !packed.isInteger();
+            packed.cursor = start;
+            return beginsWithText && DuplicateFields.surelyNone(packed, 1) ? packed.blob() : null;
         }
 
         @Override
@@ -415,6 +421,17 @@ public sealed interface RdbValue
         /// {@return the score of the current member, never NaN}
         public double score() {
             return score;
+        }
+
+        /// {@return a listpack that is in order}
+        @Override
+        public @Nullable Blob blob() {
+            return elements instanceof ListpackElements packed
+                            && packed.isStorable()
+                            && DuplicateFields.surelyNone(packed, 2)
+                            && PackedScoreCheck.passes(packed, decoder)
+                    ? packed.blob()
+                    : null;
         }
 
         private boolean isPacked() {

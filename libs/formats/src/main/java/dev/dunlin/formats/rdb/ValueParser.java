@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.formats.rdb;
 
-import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.sketch.SketchType;
 import java.io.IOException;
 
@@ -36,14 +35,11 @@ final class ValueParser {
                             type,
                             new QuicklistElements(
                                     decoder, decoder.readCount("list nodes", 2), true));
-            case SET -> new RdbValue.SetMembers(type, strings(1), null);
-            case SET_INTSET -> {
-                Blob blob = decoder.readBlob();
-                yield new RdbValue.SetMembers(type, IntsetElements.of(blob, decoder), blob);
-            }
+            case SET -> new RdbValue.SetMembers(type, strings(1));
+            case SET_INTSET ->
+                    new RdbValue.SetMembers(type, IntsetElements.of(decoder.readBlob(), decoder));
             case SET_LISTPACK ->
-                    new RdbValue.SetMembers(
-                            type, ListpackElements.of(decoder.readBlob(), decoder), null);
+                    new RdbValue.SetMembers(type, ListpackElements.of(decoder.readBlob(), decoder));
             case SORTED_SET ->
                     new RdbValue.ScoredMembers(
                             type,
@@ -101,10 +97,10 @@ final class ValueParser {
     private RdbValue packedHash(RdbType type, PackedElements elements) throws IOException {
         PackedElements pairs = pairs(elements);
         boolean checked = DuplicateFields.isWorthLooking(pairs, pairs.count());
-        if (checked && DuplicateFields.any(pairs)) {
+        if (checked && DuplicateFields.any(pairs, 2)) {
             throw decoder.corrupt("a hash with a field twice");
         }
-        boolean adoptable = checked && type == RdbType.HASH_LISTPACK;
+        boolean adoptable = checked && pairs.isStorable();
         return new RdbValue.HashPairs(type, pairs, adoptable ? pairs.blob() : null);
     }
 

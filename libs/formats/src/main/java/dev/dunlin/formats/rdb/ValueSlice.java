@@ -13,15 +13,26 @@ public sealed interface ValueSlice {
 
     /// @param timed whether each field has an expiry time
     /// @param packed whether the only element is the whole hash as a listpack; see [RdbValue.Collection#blob]
-    record OfHash(List<Blob> elements, boolean timed, boolean packed) implements ValueSlice {}
+    /// @param count the fields of all slices
+    record OfHash(List<Blob> elements, long count, boolean timed, boolean packed)
+            implements ValueSlice {}
 
-    record OfList(List<Blob> elements) implements ValueSlice {}
-
-    /// @param packed whether the only element is the whole set as an intset
-    record OfSet(List<Blob> elements, boolean packed) implements ValueSlice {}
+    /// @param packed whether the only element is a listpack of several
+    record OfList(List<Blob> elements, boolean packed) implements ValueSlice {}
 
     /// @param count the members of all slices
-    record OfSortedSet(List<Blob> elements, long count) implements ValueSlice {}
+    record OfSet(List<Blob> elements, long count, Form form) implements ValueSlice {
+        /// Whether the elements are members, or the only element is the whole set.
+        public enum Form {
+            MEMBERS,
+            INTSET,
+            LISTPACK
+        }
+    }
+
+    /// @param count the members of all slices
+    /// @param packed whether the only element is the whole set as a listpack
+    record OfSortedSet(List<Blob> elements, long count, boolean packed) implements ValueSlice {}
 
     record OfStream(StreamPart part) implements ValueSlice {}
 

@@ -16,11 +16,12 @@ public final class ValueSlicer {
     private final int overheadBytes;
     private final int packedBytesMax;
     private long sliceBytes;
+    private boolean begun;
     private boolean ended;
 
     /// @param value any but an [RdbValue.Opaque]
     /// @param overheadBytes what each string or number of an element counts besides its bytes
-    /// @param packedBytesMax up to this length, a [RdbValue.Collection#blob] is passed on as it is
+    /// @param packedBytesMax up to this length, a [RdbValue.Collection#blob] or a node of a list is passed on as it is
     public ValueSlicer(RdbValue value, int overheadBytes, int packedBytesMax) {
         this.value = value;
         this.overheadBytes = overheadBytes;
@@ -77,9 +78,16 @@ public final class ValueSlicer {
 
     private @Nullable ValueSlice elements(RdbValue.Collection from, long bytesMax)
             throws IOException {
-        Blob blob = from.blob();
-        if (blob != null && !blob.isNative() && blob.bytes() <= packedBytesMax) {
+        Blob blob = begun ? null : from.blob();
+        begun = true;
+        if (blob != null && blob.bytes() <= packedBytesMax) {
             return whole(slice(from, List.of(blob), true), blob.bytes());
+        }
+        RdbValue.ListElements list = from instanceof RdbValue.ListElements it ? it : null;
+        Blob node = list == null ? null : list.nextListpack(packedBytesMax);
+        if (node != null) {
+            sliceBytes = (long) node.bytes() + overheadBytes;
+            return slice(from, List.of(node), true);
         }
         List<Blob> taken = new ArrayList<>();
         sliceBytes = 0;
@@ -94,19 +102,31 @@ public final class ValueSlicer {
             for (int i = before; i < taken.size(); i++) {
                 sliceBytes += (long) taken.get(i).bytes() + overheadBytes;
             }
-        } while (!ended && sliceBytes < bytesMax);
+        } while (!ended && sliceBytes < bytesMax && (list == null || !list.isBetweenNodes()));
         return taken.isEmpty() ? null : slice(from, taken, false);
     }
 
     private static ValueSlice slice(RdbValue.Collection from, List<Blob> taken, boolean packed) {
         return switch (from) {
-            case RdbValue.HashPairs _ -> new ValueSlice.OfHash(taken, false, packed);
-            case RdbValue.TimedHashPairs _ -> new ValueSlice.OfHash(taken, true, false);
-            case RdbValue.ListElements _ -> new ValueSlice.OfList(taken);
-            case RdbValue.SetMembers _ -> new ValueSlice.OfSet(taken, packed);
-            case RdbValue.ScoredMembers all -> new ValueSlice.OfSortedSet(taken, all.count());
+            case RdbValue.HashPairs all -> new ValueSlice.OfHash(taken, all.count(), false, packed);
+            case RdbValue.TimedHashPairs all ->
+                    new ValueSlice.OfHash(taken, all.count(), true, false);
+            case RdbValue.ListElements _ -> new ValueSlice.OfList(taken, packed);
+            case RdbValue.SetMembers all ->
+                    new ValueSlice.OfSet(taken, all.count(), form(all, packed));
+            case RdbValue.ScoredMembers all ->
+                    new ValueSlice.OfSortedSet(taken, all.count(), packed);
             case ArrayElements all -> new ValueSlice.OfArray(taken, all.nextInsertion());
             case VectorElements _ -> new ValueSlice.OfVectorSet(taken);
         };
+    }
+
+    private static ValueSlice.OfSet.Form form(RdbValue.SetMembers set, boolean packed) {
+        if (!packed) {
+            return ValueSlice.OfSet.Form.MEMBERS;
+        }
+        return set.type() == RdbType.SET_INTSET
+                ? ValueSlice.OfSet.Form.INTSET
+                : ValueSlice.OfSet.Form.LISTPACK;
     }
 }

@@ -51,11 +51,12 @@ class LoadBatchesTest {
                     case LoadStep.PutStrings(StringRun run) -> entries.addAll(strings(run));
                     case LoadStep.Put(var key, ValueSlice.OfString string, _) ->
                             entries.add(head(key) + "string " + hex(string.piece()));
-                    case LoadStep.Put(var key, ValueSlice.OfSet set, _) when set.packed() ->
+                    case LoadStep.Put(var key, ValueSlice.OfSet set, _)
+                            when set.form() == ValueSlice.OfSet.Form.INTSET ->
                             entries.add(head(key) + RdbType.SET_INTSET);
                     case LoadStep.Put(var key, ValueSlice.OfHash hash, _) when hash.packed() ->
                             entries.add(head(key) + packedHash(hash.elements().getFirst()));
-                    case LoadStep.Put(var key, ValueSlice.OfHash(var elements, _, _), _) -> {
+                    case LoadStep.Put(var key, ValueSlice.OfHash(var elements, _, _, _), _) -> {
                         collection = key;
                         for (int i = 0; i < elements.size(); i += 2) {
                             pairs.add(hex(elements.get(i)) + "=" + hex(elements.get(i + 1)));

@@ -34,6 +34,9 @@ final class RestoredValue {
     /// Adding an element is as much work as copying so many bytes.
     private static final int ELEMENT_BYTES = 200;
 
+    /// A longer packed value is read in slices too, because this node may have to unpack it.
+    private static final int PACKED_BYTES_MAX = 64 << 10;
+
     /// The part of the memory for data that must stay free, because the node ends when that is full.
     private static final int RESERVED_PART = 64;
 
@@ -52,8 +55,7 @@ final class RestoredValue {
         this.keyspace = ctx.keyspace();
         this.drafts = keyspace.drafts();
         this.value = value;
-        // Nothing stays packed, so the limits of this node decide on the encoding.
-        this.slicer = new ValueSlicer(value, ELEMENT_BYTES, 0);
+        this.slicer = new ValueSlicer(value, ELEMENT_BYTES, PACKED_BYTES_MAX);
         this.hash = hash;
         this.expireAtMs = expireAtMs;
         this.mark = keyspace.currentMark();
@@ -96,12 +98,17 @@ final class RestoredValue {
     private void fill(LoadTarget to) throws IOException {
         long work = 0;
         while (work < SLICE_BYTES && !slicer.hasEnded()) {
-            // A list gets single elements, so its exact size decides on its encoding.
+            // A list gets single elements or nodes, so its exact size decides on its encoding.
             long bytesMax = value instanceof RdbValue.ListElements ? 0 : SLICE_BYTES - work;
             ValueSlice slice = slicer.next(bytesMax);
             if (slice != null) {
                 requireRoom(slicer.sliceBytes());
                 require(TypeMethods.loadAny(to, slice));
+                if (slice instanceof ValueSlice.OfHash pairs && pairs.packed()) {
+                    // Unlike a hash from a file, it stays packed only within the limits of this
+                    // node.
+                    to.open(ctx.values().hashes()).applyLimits();
+                }
                 // A vector set takes one turn, because the builder knows one set at a time.
                 work += value instanceof VectorElements ? 0 : slicer.sliceBytes();
             }

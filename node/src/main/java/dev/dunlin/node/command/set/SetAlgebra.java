@@ -80,7 +80,12 @@ final class SetAlgebra {
     }
 
     static boolean anyMissing(int[] refs) {
-        return Arrays.stream(refs).anyMatch(ref -> ref == CommandContext.MISSING);
+        for (int ref : refs) {
+            if (ref == CommandContext.MISSING) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// Sorts sets by size. Those of equal size stay in the order in which they were named.

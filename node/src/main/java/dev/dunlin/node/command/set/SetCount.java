@@ -54,21 +54,6 @@ record SetCount(int keys, long limit) {
 
     /// {@return `before` plus the number of members that pass a test, up to the limit}
     long count(SetValue set, long before, Predicate<SetMember> test) {
-        long[] count = {before};
-        SetValue.MemberVisitor counter =
-                member -> {
-                    if (count[0] < limit && test.test(member)) {
-                        count[0]++;
-                    }
-                };
-        if (limit == NO_LIMIT) {
-            set.forEach(counter);
-        } else {
-            long cursor = 0;
-            do {
-                cursor = set.scan(cursor, counter);
-            } while (cursor != 0 && count[0] < limit);
-        }
-        return count[0];
+        return before + set.count(limit - before, test);
     }
 }

@@ -5,7 +5,6 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.store.keyspace.ValueKind;
-import dev.dunlin.store.value.collection.SetMember;
 import dev.dunlin.store.value.collection.SetValue;
 
 /// SDIFF, SDIFFSTORE and SDIFFCARD: the members of the first set that are in none of the others.
@@ -27,10 +26,10 @@ final class SetDifferenceCommands {
         SetValue first = ctx.values().sets();
         if (isLookingCheaper(ctx, refs)) {
             SetAlgebra.sortBySize(ctx, refs, 1, false);
-            SetValue others = ctx.values().otherSets();
+            var others = new OtherSets(ctx, refs);
             var picked = new SetAlgebra.Picked(first.open(refs[0]));
             first.forEach(member -> {
-                if (!isInAny(member, others, refs)) {
+                if (!others.anyContains(member)) {
                     picked.add(member);
                 }
             });
@@ -56,10 +55,10 @@ final class SetDifferenceCommands {
         SetValue result = ctx.values().setDrafts().draft(ValueKind.SET_INTSET);
         if (isLookingCheaper(ctx, refs)) {
             SetAlgebra.sortBySize(ctx, refs, 1, false);
-            SetValue others = ctx.values().otherSets();
+            var others = new OtherSets(ctx, refs);
             first.open(refs[0])
                     .forEach(member -> {
-                        if (!isInAny(member, others, refs)) {
+                        if (!others.anyContains(member)) {
                             result.add(member);
                         }
                     });
@@ -80,10 +79,9 @@ final class SetDifferenceCommands {
         SetValue first = ctx.values().sets();
         if (isLookingCheaper(ctx, refs)) {
             SetAlgebra.sortBySize(ctx, refs, 1, false);
-            SetValue others = ctx.values().otherSets();
+            var others = new OtherSets(ctx, refs);
             reply.integer(
-                    request.count(
-                            first.open(refs[0]), 0, member -> !isInAny(member, others, refs)));
+                    request.count(first.open(refs[0]), 0, member -> !others.anyContains(member)));
             return;
         }
         SetValue result = ctx.values().setDrafts().draft(ValueKind.SET_TABLE);
@@ -117,18 +115,8 @@ final class SetDifferenceCommands {
         return looking / 2 <= takingOut;
     }
 
-    private static boolean isInAny(SetMember member, SetValue others, int[] refs) {
-        // They are sorted by size, so missing keys come last.
-        for (int i = 1; i < refs.length && refs[i] != CommandContext.MISSING; i++) {
-            if (others.open(refs[i]).contains(member)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     private static void takeOut(SetValue set, int[] refs, SetValue result) {
-        set.open(refs[0]).forEach(result::add);
+        result.addAll(set.open(refs[0]));
         for (int i = 1; i < refs.length && result.count() > 0; i++) {
             if (refs[i] != CommandContext.MISSING) {
                 set.open(refs[i]).forEach(result::remove);

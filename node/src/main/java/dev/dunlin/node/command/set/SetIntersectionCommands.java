@@ -5,7 +5,6 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.store.keyspace.ValueKind;
-import dev.dunlin.store.value.collection.SetMember;
 import dev.dunlin.store.value.collection.SetValue;
 
 /// SINTER, SINTERSTORE and SINTERCARD: each member of the smallest set is looked up in the others, smaller sets first.
@@ -25,10 +24,10 @@ final class SetIntersectionCommands {
             SetCommands.replyAll(smallest, reply);
             return;
         }
-        SetValue others = ctx.values().otherSets();
+        var others = new OtherSets(ctx, refs);
         var picked = new SetAlgebra.Picked(smallest);
         smallest.forEach(member -> {
-            if (isInOthers(member, others, refs)) {
+            if (others.allContain(member)) {
                 picked.add(member);
             }
         });
@@ -41,15 +40,6 @@ final class SetIntersectionCommands {
         return ctx.values().sets().open(refs[0]);
     }
 
-    private static boolean isInOthers(SetMember member, SetValue others, int[] refs) {
-        for (int i = 1; i < refs.length; i++) {
-            if (refs[i] != refs[0] && !others.open(refs[i]).contains(member)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
     static void sinterstore(CommandContext ctx, Args args, ReplyWriter reply) {
         int[] refs = SetAlgebra.sources(ctx, args, 2, args.count() - 2);
         if (SetAlgebra.anyMissing(refs)) {
@@ -57,14 +47,14 @@ final class SetIntersectionCommands {
             return;
         }
         SetValue smallest = smallest(ctx, refs);
-        SetValue others = ctx.values().otherSets();
+        var others = new OtherSets(ctx, refs);
         boolean integers = smallest.kind() == ValueKind.SET_INTSET;
         SetValue result =
                 ctx.values()
                         .setDrafts()
                         .draft(integers ? ValueKind.SET_INTSET : ValueKind.SET_LISTPACK);
         smallest.forEach(member -> {
-            if (isInOthers(member, others, refs)) {
+            if (others.allContain(member)) {
                 result.add(member);
             }
         });
@@ -80,7 +70,7 @@ final class SetIntersectionCommands {
             return;
         }
         SetValue smallest = smallest(ctx, refs);
-        SetValue others = ctx.values().otherSets();
-        reply.integer(request.count(smallest, 0, member -> isInOthers(member, others, refs)));
+        var others = new OtherSets(ctx, refs);
+        reply.integer(request.count(smallest, 0, others::allContain));
     }
 }

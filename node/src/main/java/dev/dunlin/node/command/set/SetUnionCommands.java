@@ -6,7 +6,6 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.value.collection.SetValue;
-import java.util.Arrays;
 
 /// SUNION, SUNIONSTORE and SUNIONCARD: the members of all sets are copied into one.
 ///
@@ -21,13 +20,16 @@ final class SetUnionCommands {
             SetCommands.replyAll(refs.length == 0 ? null : set.open(refs[0]), reply);
             return;
         }
-        boolean integers =
-                Arrays.stream(refs).allMatch(ref -> set.open(ref).kind() == ValueKind.SET_INTSET);
+        boolean integers = true;
+        int largest = 0;
+        for (int ref : refs) {
+            integers &= set.open(ref).kind() == ValueKind.SET_INTSET;
+            largest = Math.max(largest, set.count());
+        }
         // The result is discarded after the reply, so it need not be compact.
+        SetValue drafts = ctx.values().setDrafts();
         SetValue result =
-                ctx.values()
-                        .setDrafts()
-                        .draft(integers ? ValueKind.SET_INTSET : ValueKind.SET_TABLE);
+                integers ? drafts.draft(ValueKind.SET_INTSET) : drafts.draftTable(largest);
         addAll(set, refs, result);
         SetAlgebra.reply(result, reply);
     }
@@ -63,7 +65,7 @@ final class SetUnionCommands {
 
     private static void addAll(SetValue set, int[] refs, SetValue result) {
         for (int ref : refs) {
-            set.open(ref).forEach(result::add);
+            result.addAll(set.open(ref));
         }
     }
 }

@@ -11,13 +11,17 @@ import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.value.collection.SetMember;
+import dev.dunlin.store.value.collection.SetValue;
 import dev.dunlin.store.value.collection.SortedSetBuilder;
 import dev.dunlin.store.value.collection.SortedSetValue;
+import dev.dunlin.store.value.encoding.PackIndex;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// ZUNION, ZINTER, ZDIFF and their variants.
 ///
@@ -75,7 +79,8 @@ final class SortedSetAlgebraCommands {
     /// One of the sets to combine.
     ///
     /// @param ref the entry, or [CommandContext#MISSING]
-    private record Input(int ref, int count, double weight) {}
+    /// @param index null for an input that does without one
+    private record Input(int ref, int count, double weight, @Nullable PackIndex index) {}
 
     /// The parsed arguments.
     private record Request(
@@ -109,21 +114,24 @@ final class SortedSetAlgebraCommands {
         Request request = parse(ctx, args, 1, Operation.INTERSECTION, "zintercard", false, true);
         List<Input> inputs = bySize(request.inputs);
         long limit = request.limit == 0 ? Long.MAX_VALUE : request.limit;
-        var found = new long[1];
-        forEach(
-                ctx,
-                inputs.getFirst(),
-                (member, bytes, score) -> {
-                    if (found[0] < limit && isInAll(ctx, inputs, member, bytes)) {
-                        found[0]++;
-                    }
-                });
-        reply.integer(found[0]);
+        Input smallest = inputs.getFirst();
+        if (smallest.count == 0) {
+            reply.integer(0);
+        } else if (isSet(ctx, smallest.ref)) {
+            SetValue set = ctx.values().sets().open(smallest.ref);
+            reply.integer(set.count(limit, it -> isInAll(ctx, inputs, it.address(), it.bytes())));
+        } else {
+            SortedSetValue set = ctx.values().sortedSets().open(smallest.ref);
+            reply.integer(
+                    set.count(
+                            limit,
+                            it -> isInAll(ctx, inputs, it.memberAddress(), it.memberBytes())));
+        }
     }
 
     private static boolean isInAll(CommandContext ctx, List<Input> inputs, long member, int bytes) {
         for (int i = 1; i < inputs.size(); i++) {
-            if (Double.isNaN(scoreIn(ctx, inputs.get(i), member, bytes))) {
+            if (!contains(ctx, inputs.get(i), member, bytes)) {
                 return false;
             }
         }
@@ -206,11 +214,13 @@ final class SortedSetAlgebraCommands {
             }
         }
         List<Input> inputs = new ArrayList<>();
+        double members = 0;
         for (int i = 0; i < count; i++) {
-            inputs.add(new Input(refs[i], size(ctx, refs[i]), weights[i]));
+            PackIndex index = i < PackIndex.INPUTS_MAX ? new PackIndex() : null;
+            inputs.add(new Input(refs[i], size(ctx, refs[i]), weights[i], index));
+            members += inputs.getLast().count;
         }
-        WorkLimit.requireSteps(
-                ctx, inputs.stream().mapToDouble(input -> size(ctx, input.ref)).sum());
+        WorkLimit.requireSteps(ctx, members);
         if (operation == Operation.DIFFERENCE) {
             // Each member of the first input is looked up in all others.
             inputs.subList(1, count).removeIf(input -> input.count == 0);
@@ -283,21 +293,23 @@ final class SortedSetAlgebraCommands {
         }
     }
 
-    /// {@return the score of a member, or NaN when the input does not have it}
-    private static double scoreIn(CommandContext ctx, Input input, long member, int bytes) {
+    private static boolean contains(CommandContext ctx, Input input, long member, int bytes) {
         if (input.count == 0) {
-            return Double.NaN;
+            return false;
         }
+        PackIndex index = input.index;
         if (isSet(ctx, input.ref)) {
-            boolean there =
-                    ctx.values()
-                            .otherSets()
-                            .open(input.ref)
-                            .contains(ctx.values().member().ofText(member, bytes));
-            return there ? 1 : Double.NaN;
+            SetValue set = ctx.values().otherSets().open(input.ref);
+            SetMember wanted = ctx.values().member().ofText(member, bytes);
+            return index == null ? set.contains(wanted) : set.contains(wanted, index);
         }
         SortedSetValue set = ctx.values().otherSortedSets().open(input.ref);
-        return set.find(member, bytes) ? set.score() : Double.NaN;
+        return index == null ? set.find(member, bytes) : set.find(member, bytes, index);
+    }
+
+    /// {@return the score of the member that [#contains] has just found}
+    private static double foundScore(CommandContext ctx, Input input) {
+        return isSet(ctx, input.ref) ? 1 : ctx.values().otherSortedSets().score();
     }
 
     // Combining
@@ -326,7 +338,9 @@ final class SortedSetAlgebraCommands {
     }
 
     private static void unite(CommandContext ctx, Request request, SortedSetBuilder result) {
-        for (Input input : bySize(request.inputs)) {
+        List<Input> inputs = bySize(request.inputs);
+        result.beginSearchable(inputs.getLast().count);
+        for (Input input : inputs) {
             forEach(
                     ctx,
                     input,
@@ -350,11 +364,12 @@ final class SortedSetAlgebraCommands {
                 smallest,
                 (member, bytes, score) -> {
                     double value = weighted(smallest.weight, request.aggregate.operand(score));
-                    for (Input input : inputs.subList(1, inputs.size())) {
-                        double other = scoreIn(ctx, input, member, bytes);
-                        if (Double.isNaN(other)) {
+                    for (int i = 1; i < inputs.size(); i++) {
+                        Input input = inputs.get(i);
+                        if (!contains(ctx, input, member, bytes)) {
                             return;
                         }
+                        double other = foundScore(ctx, input);
                         value =
                                 request.aggregate.of(
                                         value, input.weight * request.aggregate.operand(other));
@@ -364,13 +379,13 @@ final class SortedSetAlgebraCommands {
     }
 
     private static void subtract(CommandContext ctx, Request request, SortedSetBuilder result) {
-        List<Input> others = request.inputs.subList(1, request.inputs.size());
+        List<Input> inputs = request.inputs;
         forEach(
                 ctx,
-                request.inputs.getFirst(),
+                inputs.getFirst(),
                 (member, bytes, score) -> {
-                    for (Input input : others) {
-                        if (!Double.isNaN(scoreIn(ctx, input, member, bytes))) {
+                    for (int i = 1; i < inputs.size(); i++) {
+                        if (contains(ctx, inputs.get(i), member, bytes)) {
                             return;
                         }
                     }

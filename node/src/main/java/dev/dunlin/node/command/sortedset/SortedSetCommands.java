@@ -115,7 +115,7 @@ public final class SortedSetCommands {
     private static void replyScore(
             @Nullable SortedSetValue set, Args args, int member, ReplyWriter reply) {
         if (set != null && set.find(args.address(member), args.bytes(member))) {
-            reply.number(set.score());
+            SortedSets.score(reply, set);
         } else {
             reply.nil();
         }
@@ -154,7 +154,7 @@ public final class SortedSetCommands {
         }
         reply.integer(reverse ? set.count() - 1 - rank : rank);
         if (withScore) {
-            reply.number(set.score());
+            SortedSets.score(reply, set);
         }
     }
 
@@ -175,16 +175,22 @@ public final class SortedSetCommands {
                 element -> {
                     reply.bulk(element.memberAddress(), element.memberBytes());
                     if (!options.onlyNames()) {
-                        // Scores are text here in RESP3 too.
-                        reply.bulk(scanText(set.isPacked(), element.score()));
+                        replyScanned(element, reply);
                     }
                 },
                 reply);
     }
 
-    /// {@return a score as ZSCAN shows it: as stored in a listpack for a small set, with seventeen digits for a large one. Redis
-    /// 7.2 shortens scores everywhere else, but still scans large sets like 7.0}
-    private static byte[] scanText(boolean packed, double score) {
-        return packed ? ScoreText.of(score) : DoubleText.of(score);
+    /// Writes a score as ZSCAN shows it, which is as text in RESP3 too: as stored in a listpack for a small set, with seventeen digits for a large one. Redis
+    /// 7.2 shortens scores everywhere else, but still scans large sets like 7.0.
+    private static void replyScanned(SortedSetValue element, ReplyWriter reply) {
+        if (element.hasScoreText()) {
+            reply.bulk(element.scoreTextAddress(), element.scoreTextBytes());
+        } else {
+            reply.bulk(
+                    element.isPacked()
+                            ? ScoreText.of(element.score())
+                            : DoubleText.of(element.score()));
+        }
     }
 }

@@ -112,7 +112,7 @@ final class SortedSetPopCommands {
                         reply.array(2);
                     }
                     reply.bulk(element.memberAddress(), element.memberBytes());
-                    reply.number(element.score());
+                    SortedSets.score(reply, element);
                 });
         ctx.event(max ? "zpopmax" : "zpopmin");
         if (popped == size) {

@@ -84,6 +84,15 @@ final class SortedSets {
         }
         reply.bulk(element.memberAddress(), element.memberBytes());
         if (withScores) {
+            score(reply, element);
+        }
+    }
+
+    /// Writes the score of the element that a set shows.
+    static void score(ReplyWriter reply, SortedSetValue element) {
+        if (element.hasScoreText() && !reply.resp3()) {
+            reply.bulk(element.scoreTextAddress(), element.scoreTextBytes());
+        } else {
             reply.number(element.score());
         }
     }

@@ -201,7 +201,7 @@ final class ZaddCommand {
             if ((options & XX) != 0) {
                 return LEFT_ALONE;
             }
-            set.put(member, bytes, score);
+            set.add(member, bytes, score);
             return ADDED;
         }
         double old = set.score();
@@ -213,7 +213,7 @@ final class ZaddCommand {
         if (score == old) {
             return SAME;
         }
-        set.put(member, bytes, score);
+        set.changeScore(score);
         return UPDATED;
     }
 }

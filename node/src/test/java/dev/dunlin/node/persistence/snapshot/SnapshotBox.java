@@ -273,7 +273,12 @@ final class SnapshotBox implements AutoCloseable {
 
     void zadd(int db, String key, String member, double score) {
         if (openOrCreate(look(db, key), sortedSets, ValueKind::isSortedSet)) {
-            sortedSets.put(fieldScratch, text(member, fieldScratch), score);
+            int bytes = text(member, fieldScratch);
+            if (!sortedSets.find(fieldScratch, bytes)) {
+                sortedSets.add(fieldScratch, bytes, score);
+            } else if (sortedSets.score() != score) {
+                sortedSets.changeScore(score);
+            }
         }
     }
 

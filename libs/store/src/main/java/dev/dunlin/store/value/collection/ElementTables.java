@@ -31,6 +31,9 @@ public final class ElementTables {
     /// Drawing one random element takes as long as walking past this many.
     private static final int DRAW_COST = 100;
 
+    /// A table gets buckets in advance for at most so many elements. A count in a file may be wrong, and clearing buckets takes time.
+    private static final int EXPECTED_MAX = 1 << 18;
+
     private final Keyspace keyspace;
     private final HashIndex index;
     private final Allocator allocator;
@@ -39,6 +42,15 @@ public final class ElementTables {
         this.keyspace = keyspace;
         this.index = keyspace.index();
         this.allocator = keyspace.allocator();
+    }
+
+    /// {@return a new table with the buckets that it would have after growing to so many elements, so that none has to be split}
+    int create(long elements) {
+        int root = index.create();
+        if (elements > 0) {
+            index.expect(root, Math.min(elements, EXPECTED_MAX) - 1);
+        }
+        return root;
     }
 
     /// {@return the table that is the value of an entry}
@@ -91,6 +103,15 @@ public final class ElementTables {
         index.insert(root, element, index.hash(key, keyBytes));
     }
 
+    /// {@return a new element of a sorted set that is in no table yet}
+    int allocateScored(long member, int bytes, double score) {
+        int element = allocate(bytes, Double.BYTES);
+        long key = Entry.key(allocator.address(element));
+        Memory.copy(member, key, bytes);
+        Memory.putLong(key + bytes, Double.doubleToRawLongBits(score));
+        return element;
+    }
+
     /// Adds an element without a value, whose member must not be there yet.
     void add(int root, SetMember member) {
         int element = allocate(member.bytes(), 0);
@@ -100,7 +121,7 @@ public final class ElementTables {
 
     /// {@return the root of a copy of a table, elements included}
     int copy(int root) {
-        int copy = index.create();
+        int copy = create(index.size(root));
         index.forEach(
                 root,
                 element -> {

@@ -317,6 +317,20 @@ public final class HashValue extends OpenValue<HashValue> {
 
     // Changes; the hash must have been opened for writing
 
+    /// Prepares a hash that is being loaded for its size. One that will not be small becomes large at once.
+    public void expect(long pairs) {
+        if (isPacked() && pairs > packedPairsMax) {
+            convertToTable(pairs);
+        }
+    }
+
+    /// Makes a hash that was loaded as one pack large if it exceeds the limits.
+    public void applyLimits() {
+        if (count() > packedPairsMax || Pack.longestText(pack()) > packedBytesMax) {
+            convertToTable();
+        }
+    }
+
     /// Sets a field and removes its expiry.
     ///
     /// @return whether it is new
@@ -667,8 +681,12 @@ public final class HashValue extends OpenValue<HashValue> {
     }
 
     private void convertToTable() {
+        convertToTable(count());
+    }
+
+    private void convertToTable(long expectedPairs) {
         database.beforeChange(ref);
-        int root = index.create();
+        int root = tables.create(expectedPairs);
         long seen = seenAtMs;
         // Include expired fields: only code that also logs the removal may remove them.
         seenAtMs = SEES_ALL;

@@ -166,7 +166,7 @@ final class ListNodes {
         addToCount(header, 1);
         int end = first ? NodeChain.first(header) : NodeChain.last(header);
         boolean large = limit.isLarge(element.entryBytes());
-        if (!large && end != Allocator.NULL && fits(end, element)) {
+        if (!large && end != Allocator.NULL && fits(end, element.entryBytes())) {
             insertInto(header, end, first, element);
             return;
         }
@@ -192,12 +192,12 @@ final class ListNodes {
         boolean last = plain ? behind : Listpack.isEnd(content(node), at);
         boolean large = limit.isLarge(made.entryBytes());
         if (!large) {
-            if (fits(node, made)) {
+            if (fits(node, made.entryBytes())) {
                 insertInto(header, node, at, made);
                 return;
             }
             int neighbour = first ? previous(node) : last ? next(node) : Allocator.NULL;
-            if (neighbour != Allocator.NULL && fits(neighbour, made)) {
+            if (neighbour != Allocator.NULL && fits(neighbour, made.entryBytes())) {
                 insertInto(header, neighbour, !first, made);
                 return;
             }
@@ -325,29 +325,51 @@ final class ListNodes {
 
     // Copying
 
-    /// Appends all elements of a listpack.
+    /// Appends all elements of a listpack. They fill the same nodes as if they were pushed one by one, but are copied in runs.
     void pushAll(long header, long listpack, ListpackElement scratch) {
-        if (Listpack.count(listpack) > 0
-                && !limit.isExceededBy(0, Listpack.count(listpack))
-                && Listpack.bytes(listpack) <= limit.nodeBytesMax()) {
-            int bytes = Listpack.bytes(listpack);
-            int node = chains.allocate(PACKED, bytes);
-            Memory.copy(listpack, content(node), bytes);
-            chains.insertAfter(header, NodeChain.last(header), sized(node));
-            addToCount(header, Listpack.count(listpack));
-            return;
-        }
-        for (int at = Listpack.first(listpack);
-                !Listpack.isEnd(listpack, at);
-                at = Listpack.next(listpack, at)) {
-            if (Listpack.isInteger(listpack, at)) {
-                scratch.ofInteger(Listpack.integer(listpack, at));
-            } else {
+        int at = Listpack.first(listpack);
+        int left = Listpack.count(listpack);
+        while (left > 0) {
+            int firstBytes = Listpack.next(listpack, at) - at;
+            if (limit.isLarge(firstBytes)) {
                 scratch.ofMemory(
                         Listpack.stringAddress(listpack, at), Listpack.stringBytes(listpack, at));
+                push(header, false, scratch);
+                at += firstBytes;
+                left--;
+                continue;
             }
-            push(header, false, scratch);
+            int last = NodeChain.last(header);
+            boolean joins = last != Allocator.NULL && fits(last, firstBytes);
+            int bytes = joins ? bytes(last) : Listpack.EMPTY_BYTES;
+            int toMax = at + limit.nodeBytesMax() - bytes;
+            long takenMax = Math.min(left, limit.elementsMax() - (joins ? elements(last) : 0));
+            int to = Listpack.end(listpack);
+            int taken = left;
+            if (to > toMax || taken > takenMax) {
+                to = at;
+                for (taken = 0; taken < takenMax && Listpack.next(listpack, to) <= toMax; taken++) {
+                    to = Listpack.next(listpack, to);
+                }
+            }
+            bytes += to - at;
+            int node = joins ? writable(header, last, bytes) : appendEmpty(header, bytes);
+            Listpack.appendRange(content(node), listpack, at, to, taken);
+            sized(node);
+            addToCount(header, taken);
+            at = to;
+            left -= taken;
         }
+    }
+
+    /// {@return a new last node without elements, with room for a listpack of `bytes` bytes}
+    private int appendEmpty(long header, int bytes) {
+        int last = NodeChain.last(header);
+        int node = chains.allocate(PACKED, bytes);
+        Listpack.writeEmpty(content(node));
+        chains.insertAfter(
+                header, last == Allocator.NULL ? last : cutToSize(header, last), sized(node));
+        return node;
     }
 
     /// Copies the list, and writes the header of the copy to `target`.
@@ -361,13 +383,10 @@ final class ListNodes {
 
     // Inside nodes
 
-    private boolean fits(int node, ListpackElement element) {
-        if (isPlain(node)) {
-            return false;
-        }
-        long listpack = content(node);
-        return Listpack.bytesAfterInsert(listpack, element) <= limit.nodeBytesMax()
-                && !limit.isExceededBy(0, Listpack.count(listpack) + 1L);
+    private boolean fits(int node, int entryBytes) {
+        return !isPlain(node)
+                && (long) bytes(node) + entryBytes <= limit.nodeBytesMax()
+                && !limit.isExceededBy(0, elements(node) + 1L);
     }
 
     private void insertInto(long header, int node, boolean first, ListpackElement element) {

@@ -9,6 +9,7 @@ import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.keyspace.ValueObserver;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.offheap.NativeCopy;
 import dev.dunlin.store.offheap.NodeChain;
 import dev.dunlin.store.value.encoding.Listpack;
 import dev.dunlin.store.value.encoding.ListpackElement;
@@ -114,14 +115,14 @@ public final class ListValue extends OpenValue<ListValue> {
         if (isPacked()) {
             node = Allocator.NULL;
             listpack = value();
-            element = inListpack(listpack, at, count);
+            element = Listpack.existing(listpack, (int) at);
             return true;
         }
         enter(nodes.locate(value(), at));
         element =
                 listpack == 0
                         ? ListNodes.PLAIN_ELEMENT
-                        : inListpack(listpack, at - nodes.locatedBefore(), nodes.elements(node));
+                        : Listpack.existing(listpack, (int) (at - nodes.locatedBefore()));
         return true;
     }
 
@@ -174,10 +175,6 @@ public final class ListValue extends OpenValue<ListValue> {
     private void enter(int listNode) {
         node = listNode;
         listpack = nodes.isPlain(listNode) ? 0 : nodes.content(listNode);
-    }
-
-    private static int inListpack(long listpack, long index, long count) {
-        return Listpack.at(listpack, index < count / 2 ? index : index - count);
     }
 
     /// Goes to the next element.
@@ -287,6 +284,22 @@ public final class ListValue extends OpenValue<ListValue> {
     /// Adds elements at the end.
     public void pushAll(Iterable<Blob> texts) {
         pushAll(false, texts);
+    }
+
+    /// Adds all elements of a listpack, which the caller has checked, at the end.
+    public void pushListpack(byte[] checked) {
+        try (var copy = new NativeCopy(allocator, checked)) {
+            long other = copy.address();
+            int more = checked.length - Listpack.EMPTY_BYTES;
+            makeRoom(more, more, Listpack.count(other));
+            if (isPacked()) {
+                Listpack.appendAll(value(), other);
+            } else {
+                database.beforeChange(ref);
+                observer().replaced();
+                nodes.pushAll(value(), other, pushed);
+            }
+        }
     }
 
     /// Adds elements at one end, one after the other.

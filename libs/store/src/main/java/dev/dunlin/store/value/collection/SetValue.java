@@ -10,14 +10,16 @@ import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.offheap.HashIndex;
-import dev.dunlin.store.offheap.NativeCopy;
 import dev.dunlin.store.value.encoding.Intset;
 import dev.dunlin.store.value.encoding.Listpack;
 import dev.dunlin.store.value.encoding.ListpackElement;
 import dev.dunlin.store.value.encoding.Pack;
+import dev.dunlin.store.value.encoding.PackIndex;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /// A set in the keyspace, in any of its layouts.
@@ -48,6 +50,10 @@ public final class SetValue extends OpenValue<SetValue> {
     private final HashIndex index;
     private final ElementTables tables;
     private final ListpackElement element = new ListpackElement();
+
+    /// Finds duplicates in a draft that is a pack.
+    private final PackIndex draftIndex = new PackIndex();
+
     private final SetMember shown;
     private final SetMember given;
     private final IntConsumer entryVisitor = this::visitEntry;
@@ -143,23 +149,55 @@ public final class SetValue extends OpenValue<SetValue> {
     public SetValue draft(int kind) {
         draft(kind, emptyBytes(kind));
         writeEmpty(kind);
+        draftIndex.reset();
         return this;
     }
 
     /// Begins a draft with all members of an intset, which the caller has checked.
-    public SetValue draftOf(byte[] intset) {
-        draft(ValueKind.SET_INTSET, intset.length);
-        Memory.copyIn(intset, 0, value(), intset.length);
+    public SetValue draftOfIntset(Blob intset) {
+        draft(ValueKind.SET_INTSET, intset.bytes());
+        intset.copyTo(value());
+        draftIndex.reset();
         if (count() > limits.intsetEntries()) {
             convertToTable();
         }
         return this;
     }
 
+    /// Begins a draft with all members of a listpack, which the caller has checked.
+    public SetValue draftOfListpack(Blob listpack) {
+        draft(ValueKind.SET_LISTPACK, listpack.bytes());
+        listpack.copyTo(value());
+        Pack.fromListpack(value());
+        resize(Pack.bytes(value()));
+        draftIndex.reset();
+        if (count() > limits.packedEntries() || Pack.longestText(value()) > limits.packedBytes()) {
+            convertToTable();
+        }
+        return this;
+    }
+
+    /// Begins an empty draft for a set that is being loaded. One that will be large is large from the start.
+    ///
+    /// @param first the member that will be added first
+    public SetValue draftFor(long members, Blob first) {
+        boolean large =
+                members > limits.packedEntries()
+                        && (members > limits.intsetEntries() || !element.of(first).isInteger());
+        return large ? draftTable(members) : draft(ValueKind.SET_INTSET);
+    }
+
     private void draft(int kind, int bytes) {
         draft = true;
         ref = allocator.allocate(Entry.bytes(0, bytes, false));
         Entry.initialize(allocator.address(ref), kind, 0, bytes, false, 0);
+    }
+
+    /// Begins an empty draft that is a table, and will have at least so many members.
+    public SetValue draftTable(long members) {
+        draft(ValueKind.SET_TABLE, ElementTables.ROOT_BYTES);
+        Memory.putInt(value(), tables.create(members));
+        return this;
     }
 
     /// Makes the draft the value of a key. The draft must have members, and the key must not be there yet.
@@ -215,6 +253,15 @@ public final class SetValue extends OpenValue<SetValue> {
         };
     }
 
+    /// Same as [#contains(SetMember)], for many members in a row.
+    ///
+    /// @param packIndex is only used for this set, which does not change meanwhile
+    public boolean contains(SetMember member, PackIndex packIndex) {
+        return kind() == ValueKind.SET_LISTPACK
+                ? packIndex.findMember(value(), member.to(element)) != Pack.NOT_FOUND
+                : contains(member);
+    }
+
     /// Shows all members, one after the other; the visitor must not change the set.
     public void forEach(MemberVisitor to) {
         long value = value();
@@ -236,6 +283,32 @@ public final class SetValue extends OpenValue<SetValue> {
                 index.forEach(root(), entryVisitor);
             }
         }
+    }
+
+    /// Counts the members that pass a test, and stops at `limit`. The test must not change the set.
+    public long count(long limit, Predicate<SetMember> test) {
+        long[] count = {0};
+        long value = value();
+        MemberVisitor counter = member -> count[0] += count[0] < limit && test.test(member) ? 1 : 0;
+        if (limit >= count()) {
+            forEach(counter);
+        } else if (kind() == ValueKind.SET_INTSET) {
+            for (int i = 0; i < Intset.count(value) && count[0] < limit; i++) {
+                counter.visit(showInteger(value, i));
+            }
+        } else if (kind() == ValueKind.SET_LISTPACK) {
+            for (int at = Pack.first(value);
+                    !Pack.isEnd(value, at) && count[0] < limit;
+                    at = Pack.next(value, at)) {
+                counter.visit(showPacked(value, at));
+            }
+        } else {
+            long cursor = 0;
+            do {
+                cursor = scan(cursor, counter);
+            } while (cursor != 0 && count[0] < limit);
+        }
+        return count[0];
     }
 
     /// Shows a part of the members, as [HashIndex#scan] does; a set that is not large is shown as a whole.
@@ -311,12 +384,44 @@ public final class SetValue extends OpenValue<SetValue> {
         };
     }
 
-    /// Adds a member that comes from a file or another node.
+    /// Adds members that come from a file or another node.
     ///
-    /// @return whether it is new
-    public boolean add(Blob member) {
-        return NativeCopy.withAddress(
-                allocator, member, address -> add(given.ofText(address, member.bytes())));
+    /// @return whether all of them are new
+    public boolean addAll(List<Blob> members) {
+        boolean unique = true;
+        try (var texts = new NativeTexts(allocator, members)) {
+            for (Blob member : members) {
+                unique &= add(given.ofText(texts.address(member), member.bytes()));
+            }
+        }
+        return unique;
+    }
+
+    /// Adds all members of another set to this draft.
+    public void addAll(SetValue other) {
+        if (kind() == ValueKind.SET_INTSET
+                && other.kind() == ValueKind.SET_INTSET
+                && Intset.unionBytesMax(value(), other.value()) <= Listpack.BYTES_MAX) {
+            mergeIntset(other.value());
+            return;
+        }
+        if (kind() != ValueKind.SET_TABLE
+                && other.count() > Math.max(limits.intsetEntries(), limits.packedEntries())) {
+            convertToTable(other.count());
+        }
+        other.forEach(this::add);
+    }
+
+    private void mergeIntset(long other) {
+        int old = ref;
+        long intset = value();
+        draft(ValueKind.SET_INTSET, (int) Intset.unionBytesMax(intset, other));
+        Intset.writeUnion(intset, other, value());
+        allocator.free(old);
+        resize(Intset.bytes(value()));
+        if (count() > limits.intsetEntries()) {
+            convertToTable();
+        }
     }
 
     private boolean addToIntset(SetMember member) {
@@ -364,12 +469,13 @@ public final class SetValue extends OpenValue<SetValue> {
 
     private boolean addToPack(SetMember member) {
         member.to(element);
-        if (Pack.find(value(), element, 1) != Pack.NOT_FOUND) {
+        int at = draft ? draftIndex.findMember(value(), element) : Pack.find(value(), element, 1);
+        if (at != Pack.NOT_FOUND) {
             return false;
         }
         long bytes = Pack.bytesAfterAppend(value(), element);
         if (Pack.count(value()) >= limits.packedEntries()
-                || element.textBytes() > limits.packedBytes()
+                || member.bytes() > limits.packedBytes()
                 || bytes > Pack.BYTES_MAX) {
             convertToTable();
             return addToTable(member);
@@ -413,6 +519,7 @@ public final class SetValue extends OpenValue<SetValue> {
                 }
                 beforeChange();
                 Pack.delete(value(), at, 1);
+                draftIndex.reset();
                 resize(Pack.bytes(value()));
             }
             default -> {
@@ -533,8 +640,12 @@ public final class SetValue extends OpenValue<SetValue> {
     }
 
     private void convertToTable() {
+        convertToTable(count());
+    }
+
+    private void convertToTable(long expectedMembers) {
         beforeChange();
-        int root = index.create();
+        int root = tables.create(expectedMembers);
         forEach(member -> tables.add(root, member));
         resize(ElementTables.ROOT_BYTES);
         tables.set(ref, ValueKind.SET_TABLE, root);

@@ -8,15 +8,17 @@ import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.offheap.HashIndex;
-import dev.dunlin.store.offheap.NativeCopy;
 import dev.dunlin.store.offheap.OrderedTree;
 import dev.dunlin.store.offheap.OrderedTree.Tie;
 import dev.dunlin.store.offheap.ScoreTree;
 import dev.dunlin.store.value.encoding.Listpack;
 import dev.dunlin.store.value.encoding.ListpackElement;
+import dev.dunlin.store.value.encoding.PackIndex;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /// A sorted set in the keyspace, in any of its layouts.
@@ -55,9 +57,9 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
         void visit(SortedSetValue element);
     }
 
-    private final Keyspace keyspace;
     private final HashIndex index;
     private final ScoreTree trees;
+    private final ElementTables tables;
     private final PackedScores packed;
     private final ListpackElement memberElement = new ListpackElement();
     private final ListpackElement scoreElement = new ListpackElement();
@@ -69,6 +71,15 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
     private long memberAddress;
     private int memberBytes;
     private double score;
+
+    /// Where the score of the shown element is, which is parsed only if it is needed. In a large set the listpack is 0.
+    private long shownListpack;
+
+    private int shownScore;
+
+    /// What [#find] has found: an offset in the listpack, or an element of the table.
+    private int found;
+
     private ElementVisitor visitor = element -> {};
 
     private final int[] groupRefs = new int[GROUP_ELEMENTS];
@@ -76,9 +87,10 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
 
     public SortedSetValue(Keyspace keyspace) {
         super(keyspace);
-        this.keyspace = keyspace;
+
         this.index = keyspace.index();
         this.trees = keyspace.scores();
+        this.tables = new ElementTables(keyspace);
         this.packed = new PackedScores(keyspace.allocateScratch(DIGITS_BYTES));
     }
 
@@ -105,30 +117,30 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
     /// would turn -0 into 0.
     ///
     /// @param longest length of the longest member that is known so far, in bytes
-    public void expect(long elements, long longest) {
+    private void expect(long elements, long longest) {
         if (isPacked() && (elements > packedElementsMax || longest > packedBytesMax)) {
-            convertToTree();
+            convertToTree(elements);
         }
+    }
+
+    /// Makes a set that was loaded as one listpack large if it exceeds the limits.
+    public void applyLimits() {
+        expect(count(), Listpack.longestField(listpack()));
     }
 
     /// Copies the table and the tree of the open set; only for a large one.
     ///
     /// @param target address at which the roots of the copies are written
     public void copyTo(long target) {
-        int table = index.create();
+        int table = tables.create(count());
         int tree = trees.create();
-        int source = tree();
-        for (long at = trees.first(source); at != OrderedTree.NONE; at = trees.next(at)) {
-            long entry = allocator.address(trees.payload(at));
-            addNew(
-                    table,
-                    tree,
-                    Entry.key(entry),
-                    Entry.keyBytes(entry),
-                    Double.longBitsToDouble(Memory.getLong(Entry.value(entry))));
-        }
+        addAllTo(table, tree);
         Memory.putInt(target, table);
         Memory.putInt(target + TREE_OFFSET, tree);
+    }
+
+    private void addAllTo(int table, int tree) {
+        forEach(_ -> addNew(table, tree, memberAddress, memberBytes, score()));
     }
 
     /// {@return whether it is one listpack}
@@ -152,7 +164,20 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
     }
 
     public double score() {
-        return score;
+        return shownListpack == 0 ? score : PackedScores.score(shownListpack, shownScore);
+    }
+
+    /// {@return whether the set has the score as the text that [dev.dunlin.formats.number.ScoreText] writes}
+    public boolean hasScoreText() {
+        return shownListpack != 0 && !Listpack.isInteger(shownListpack, shownScore);
+    }
+
+    public long scoreTextAddress() {
+        return Listpack.stringAddress(shownListpack, shownScore);
+    }
+
+    public int scoreTextBytes() {
+        return Listpack.stringBytes(shownListpack, shownScore);
     }
 
     // Reading
@@ -162,21 +187,40 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
     /// @return whether it is there
     public boolean find(long member, int bytes) {
         if (isPacked()) {
-            long listpack = listpack();
-            int at = Listpack.findField(listpack, memberElement.ofMemory(member, bytes));
-            if (at == Listpack.NOT_FOUND) {
-                return false;
-            }
-            memberAddress = member;
-            memberBytes = bytes;
-            score = packed.score(listpack, Listpack.next(listpack, at));
-            return true;
+            return showFound(
+                    Listpack.findField(listpack(), memberElement.ofMemory(member, bytes)),
+                    member,
+                    bytes);
         }
-        int element = index.find(table(), member, bytes, index.hash(member, bytes));
-        if (element == Allocator.NULL) {
+        found = index.find(table(), member, bytes, index.hash(member, bytes));
+        if (found == Allocator.NULL) {
             return false;
         }
-        showElement(element);
+        showElement(found);
+        return true;
+    }
+
+    /// Same as [#find(long, int)], for many members in a row.
+    ///
+    /// @param packIndex is only used for this set, which does not change meanwhile
+    public boolean find(long member, int bytes, PackIndex packIndex) {
+        return isPacked()
+                ? showFound(
+                        packIndex.findField(listpack(), memberElement.ofMemory(member, bytes)),
+                        member,
+                        bytes)
+                : find(member, bytes);
+    }
+
+    private boolean showFound(int at, long member, int bytes) {
+        if (at == Listpack.NOT_FOUND) {
+            return false;
+        }
+        found = at;
+        memberAddress = member;
+        memberBytes = bytes;
+        shownListpack = listpack();
+        shownScore = Listpack.next(shownListpack, at);
         return true;
     }
 
@@ -190,17 +234,8 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
             }
             return trees.seeking(member, bytes).rank(tree(), ScoreTree.key(score), 0, Tie.COMPARE);
         }
-        long listpack = listpack();
-        memberElement.ofMemory(member, bytes);
-        int rank = 0;
-        for (int at = Listpack.first(listpack); !Listpack.isEnd(listpack, at); rank++) {
-            if (Listpack.matches(listpack, at, memberElement)) {
-                showPacked(listpack, at);
-                return rank;
-            }
-            at = Listpack.next(listpack, Listpack.next(listpack, at));
-        }
-        return NOT_FOUND;
+        long place = Listpack.locateField(listpack(), memberElement.ofMemory(member, bytes));
+        return showFound((int) place, member, bytes) ? (int) (place >> Integer.SIZE) : NOT_FOUND;
     }
 
     /// {@return how many elements come before a score; those with the same score count only if `behindEqual`}
@@ -231,7 +266,7 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
     public void showAt(int rank) {
         if (isPacked()) {
             long listpack = listpack();
-            showPacked(listpack, Listpack.at(listpack, 2L * rank));
+            showPacked(listpack, Listpack.existing(listpack, 2 * rank));
         } else {
             showElement(trees.payload(trees.at(tree(), rank)));
         }
@@ -248,15 +283,16 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
             return;
         }
         long listpack = listpack();
-        int at = Listpack.at(listpack, 2L * rank);
+        int at = Listpack.existing(listpack, 2 * rank);
         for (int left = elements; left > 0; left--) {
             showPacked(listpack, at);
+            int scoreAt = shownScore;
             to.visit(this);
             if (left > 1) {
                 at =
                         backwards
                                 ? Listpack.previous(listpack, Listpack.previous(listpack, at))
-                                : Listpack.next(listpack, Listpack.next(listpack, at));
+                                : Listpack.next(listpack, scoreAt);
             }
         }
     }
@@ -283,6 +319,22 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
     /// Shows all elements in order; the visitor must not change the set.
     public void forEach(ElementVisitor to) {
         forEach(0, count(), false, to);
+    }
+
+    /// Counts the elements that pass a test, and stops soon after `limit`. The test has the duties of a visitor.
+    public long count(long limit, Predicate<SortedSetValue> test) {
+        long[] passed = {0};
+        ElementVisitor counter =
+                element -> passed[0] += passed[0] < limit && test.test(element) ? 1 : 0;
+        int count = count();
+        int rank = 0;
+        while (rank < count && passed[0] < limit) {
+            // The steps double, so that finding their starts costs little.
+            int step = (int) Math.min(count - rank, Math.max(rank, limit - passed[0]));
+            forEach(rank, step, false, counter);
+            rank += step;
+        }
+        return passed[0];
     }
 
     /// Shows a part of the elements, as [HashIndex#scan] does; a small set is shown as a whole.
@@ -330,20 +382,63 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
 
     // Changing; the set must have been opened for it
 
-    /// Adds an element, or changes the score of an existing one.
-    ///
-    /// @return whether it is new
-    public boolean put(long member, int bytes, double newScore) {
-        memberElement.ofMemory(member, bytes);
-        return isPacked() ? putPacked(member, bytes, newScore) : putLarge(member, bytes, newScore);
+    /// Adds an element whose member is not there yet.
+    public void add(long member, int bytes, double newScore) {
+        if (isPacked()) {
+            memberElement.ofMemory(member, bytes);
+            packed.score(scoreElement, newScore);
+            long grown =
+                    Listpack.bytesAfterInsert(listpack(), memberElement)
+                            + scoreElement.entryBytes();
+            if (packs(count() + 1, bytes) && grown <= Listpack.BYTES_MAX) {
+                ref = database.resizeValue(slot, ref, keyHash, (int) grown);
+                insertPacked(member, bytes, newScore);
+                return;
+            }
+            convertToTree(count());
+        }
+        database.beforeChange(ref);
+        observer().elementChanged(member, bytes, Double.BYTES);
+        addNew(table(), tree(), member, bytes, newScore);
     }
 
-    /// Adds an element, or changes the score of an existing one.
+    /// Changes the score of the element that [#find] has just found, to one that is not equal.
+    public void changeScore(double newScore) {
+        if (isPacked()) {
+            movePacked(found, memberAddress, memberBytes, newScore);
+            return;
+        }
+        database.beforeChange(ref);
+        database.beforeElementChange(table(), found);
+        elementChanged(found);
+        int tree = tree();
+        trees.seeking(memberAddress, memberBytes).remove(tree, ScoreTree.key(score), 0);
+        Memory.putLong(memberAddress + memberBytes, Double.doubleToRawLongBits(newScore));
+        trees.seeking(memberAddress, memberBytes).insert(tree, ScoreTree.key(newScore), 0, found);
+    }
+
+    /// Adds elements that come from a file or another node.
     ///
-    /// @return whether it is new
-    public boolean put(Blob member, double newScore) {
-        return NativeCopy.withAddress(
-                allocator, member, address -> put(address, member.bytes(), newScore));
+    /// @param elements each member, followed by the bits of its score
+    /// @param total how many members the set will have in the end
+    /// @return whether all of them are new
+    public boolean addAll(List<Blob> elements, long total) {
+        int longest = 0;
+        for (int i = 0; i < elements.size(); i += 2) {
+            longest = Math.max(longest, elements.get(i).bytes());
+        }
+        expect(total, longest);
+        try (var texts = new NativeTexts(allocator, elements)) {
+            for (int i = 0; i < elements.size(); i += 2) {
+                long member = texts.address(elements.get(i));
+                int bytes = elements.get(i).bytes();
+                if (find(member, bytes)) {
+                    return false;
+                }
+                add(member, bytes, Double.longBitsToDouble(elements.get(i + 1).number()));
+            }
+        }
+        return true;
     }
 
     /// Removes an element. The caller must delete the set when it has no elements left.
@@ -374,7 +469,7 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
             return;
         }
         if (isPacked()) {
-            removePacked(Listpack.at(listpack(), 2L * rank), elements);
+            removePacked(Listpack.existing(listpack(), 2 * rank), elements);
             return;
         }
         database.beforeChange(ref);
@@ -382,27 +477,6 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
         for (int left = elements; left > 0; left--) {
             removeLarge(trees.payload(trees.at(tree, rank)));
         }
-    }
-
-    private boolean putPacked(long member, int bytes, double newScore) {
-        long listpack = listpack();
-        packed.score(scoreElement, newScore);
-        int at = Listpack.findField(listpack, memberElement);
-        if (at != Listpack.NOT_FOUND) {
-            movePacked(at, member, bytes, newScore);
-            return false;
-        }
-        long grown =
-                (long) Listpack.bytes(listpack)
-                        + memberElement.entryBytes()
-                        + scoreElement.entryBytes();
-        if (count() >= packedElementsMax || bytes > packedBytesMax || grown > Listpack.BYTES_MAX) {
-            convertToTree();
-            return putLarge(member, bytes, newScore);
-        }
-        ref = database.resizeValue(slot, ref, keyHash, (int) grown);
-        insertPacked(member, bytes, newScore);
-        return true;
     }
 
     private void insertPacked(long member, int bytes, double newScore) {
@@ -415,9 +489,7 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
     private void movePacked(int at, long member, int bytes, double newScore) {
         long listpack = listpack();
         int scoreAt = Listpack.next(listpack, at);
-        if (packed.score(listpack, scoreAt) == newScore) {
-            return;
-        }
+        packed.score(scoreElement, newScore);
         int oldBytes = Listpack.bytes(listpack);
         int newBytes = (int) Listpack.bytesAfterReplace(listpack, scoreAt, scoreElement);
         if (newBytes > oldBytes) {
@@ -438,39 +510,10 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
         ref = database.resizeValue(slot, ref, keyHash, Listpack.bytes(listpack()));
     }
 
-    private boolean putLarge(long member, int bytes, double newScore) {
-        int table = table();
-        int element = index.find(table, member, bytes, index.hash(member, bytes));
-        database.beforeChange(ref);
-        if (element == Allocator.NULL) {
-            observer().elementChanged(member, bytes, Double.BYTES);
-            addNew(table, tree(), member, bytes, newScore);
-            return true;
-        }
-        long entry = allocator.address(element);
-        double old = Double.longBitsToDouble(Memory.getLong(Entry.value(entry)));
-        if (old != newScore) {
-            database.beforeElementChange(table, element);
-            elementChanged(element);
-            int tree = tree();
-            trees.seeking(member, bytes).remove(tree, ScoreTree.key(old), 0);
-            Memory.putLong(Entry.value(entry), Double.doubleToRawLongBits(newScore));
-            trees.seeking(member, bytes).insert(tree, ScoreTree.key(newScore), 0, element);
-        }
-        return false;
-    }
-
-    /// A new element is marked, as new entries are, because a running snapshot does not have to write it.
     private void addNew(int table, int tree, long member, int bytes, double newScore) {
-        int element = allocator.allocate(Entry.bytes(bytes, Double.BYTES, false));
-        long entry = allocator.address(element);
-        Entry.initialize(entry, ValueKind.STRING, bytes, Double.BYTES, false, 0);
-        Entry.mark(entry, keyspace.currentMark());
-        long key = Entry.key(entry);
-        Memory.copy(member, key, bytes);
-        Memory.putLong(Entry.value(entry), Double.doubleToRawLongBits(newScore));
-        index.insert(table, element, index.hash(key, bytes));
-        trees.seeking(key, bytes).insert(tree, ScoreTree.key(newScore), 0, element);
+        int element = tables.allocateScored(member, bytes, newScore);
+        index.insert(table, element, index.hash(member, bytes));
+        trees.seeking(member, bytes).insert(tree, ScoreTree.key(newScore), 0, element);
     }
 
     private void removeLarge(int element) {
@@ -486,12 +529,38 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
         allocator.free(element);
     }
 
-    private void convertToTree() {
+    private void convertToTree(long expectedElements) {
         database.beforeChange(ref);
-        int table = index.create();
+        int table = tables.create(expectedElements);
         int tree = trees.create();
-        forEach(element -> addNew(table, tree, memberAddress, memberBytes, score));
+        addAllTo(table, tree);
         setRoots(table, tree);
+    }
+
+    /// Makes a set without elements a small one with those of a builder, if they fit.
+    ///
+    /// @param textBytes the length of all members
+    /// @return whether they do
+    boolean setPacked(SortedSetBuilder result, int longest, long textBytes) {
+        long bytesMax =
+                Listpack.EMPTY_BYTES
+                        + textBytes
+                        + (long) result.count() * PackedScores.PAIR_OVERHEAD_BYTES_MAX;
+        if (!packs(result.count(), longest) || bytesMax > Listpack.BYTES_MAX) {
+            return false;
+        }
+        int block = allocator.allocate(bytesMax);
+        long draft = allocator.address(block);
+        Listpack.writeEmpty(draft);
+        result.forEach((member, bytes, newScore) -> {
+            packed.score(scoreElement, newScore);
+            Listpack.append(draft, memberElement.ofMemory(member, bytes));
+            Listpack.append(draft, scoreElement);
+        });
+        ref = database.resizeValue(slot, ref, keyHash, Listpack.bytes(draft));
+        Memory.copy(draft, listpack(), Listpack.bytes(draft));
+        allocator.free(block);
+        return true;
     }
 
     /// Makes the open set a large one with this table and tree, whatever its value was.
@@ -534,12 +603,14 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
         memberAddress = Entry.key(entry);
         memberBytes = bytes;
         score = Double.longBitsToDouble(Memory.getLong(memberAddress + bytes));
+        shownListpack = 0;
     }
 
     private void showPacked(long listpack, int at) {
         packed.member(listpack, at);
         memberAddress = packed.memberAddress();
         memberBytes = packed.memberBytes();
-        score = packed.score(listpack, Listpack.next(listpack, at));
+        shownListpack = listpack;
+        shownScore = Listpack.next(listpack, at);
     }
 }

@@ -56,24 +56,25 @@ public final class Intset {
         if (widthOf(value) > width) {
             return value < 0 ? ~0 : ~count(intset);
         }
-        int low = 0;
-        int high = count(intset) - 1;
+        int count = count(intset);
         // Most integers are added in ascending order.
-        if (high >= 0 && value > at(intset, width, high)) {
-            return ~(high + 1);
+        if (count == 0 || value > at(intset, width, count - 1)) {
+            return ~count;
         }
-        while (low <= high) {
-            int middle = (low + high) >>> 1;
-            long there = at(intset, width, middle);
-            if (there < value) {
-                low = middle + 1;
-            } else if (there > value) {
-                high = middle - 1;
-            } else {
-                return middle;
-            }
+        // The steps do not depend on the comparisons, so there is no branch to mispredict.
+        int low = 0;
+        for (int left = count; left > 1; left -= left >>> 1) {
+            int half = left >>> 1;
+            low += half & lessMask(at(intset, width, low + half - 1), value);
         }
-        return ~low;
+        return at(intset, width, low) == value ? low : ~low;
+    }
+
+    /// {@return -1 if `left` is less than `right`, otherwise 0}
+    private static int lessMask(long left, long right) {
+        long difference = left - right;
+        // The second term corrects the sign after an overflow.
+        return (int) ((difference ^ ((left ^ right) & (difference ^ left))) >> 63);
     }
 
     /// {@return the size of the blob with one more integer in it}
@@ -96,6 +97,49 @@ public final class Intset {
         }
         put(intset, widened, position, value);
         Memory.putInt(intset + COUNT_OFFSET, count + 1);
+    }
+
+    /// {@return the size of the union of two intsets if they have nothing in common}
+    public static long unionBytesMax(long left, long right) {
+        return HEADER_BYTES + ((long) count(left) + count(right)) * unionWidth(left, right);
+    }
+
+    /// Makes the bytes at `target`, of which there must be [#unionBytesMax], the union of two intsets.
+    public static void writeUnion(long left, long right, long target) {
+        int width = unionWidth(left, right);
+        int leftWidth = width(left);
+        int rightWidth = width(right);
+        int leftCount = count(left);
+        int rightCount = count(right);
+        int inLeft = 0;
+        int inRight = 0;
+        int count = 0;
+        while (inLeft < leftCount && inRight < rightCount) {
+            long ofLeft = at(left, leftWidth, inLeft);
+            long ofRight = at(right, rightWidth, inRight);
+            put(target, width, count++, Math.min(ofLeft, ofRight));
+            inLeft += 1 + lessMask(ofRight, ofLeft);
+            inRight += 1 + lessMask(ofLeft, ofRight);
+        }
+        for (; inLeft < leftCount; inLeft++) {
+            put(target, width, count++, at(left, leftWidth, inLeft));
+        }
+        for (; inRight < rightCount; inRight++) {
+            put(target, width, count++, at(right, rightWidth, inRight));
+        }
+        Memory.putInt(target, width);
+        Memory.putInt(target + COUNT_OFFSET, count);
+    }
+
+    private static int unionWidth(long left, long right) {
+        return Math.max(neededWidth(left), neededWidth(right));
+    }
+
+    private static int neededWidth(long intset) {
+        int count = count(intset);
+        return count == 0
+                ? NARROWEST
+                : Math.max(widthOf(at(intset, 0)), widthOf(at(intset, count - 1)));
     }
 
     /// Removes the integer at a position. The blob is then [#bytes] long, within the room it has.

@@ -41,10 +41,27 @@ public final class Listpack extends PackFrame {
         return entry + entryBytes(listpack + entry);
     }
 
+    /// {@return the place after `count` elements, which must exist}
+    public static int skipExisting(long listpack, int entry, int count) {
+        return (int) (skip(listpack + entry, count, true) - listpack);
+    }
+
+    /// {@return the element with this index, which must exist; it is found from the nearer end}
+    public static int existing(long listpack, int index) {
+        int count = count(listpack);
+        return index <= count / 2
+                ? skipExisting(listpack, HEADER_BYTES, index)
+                : at(listpack, (long) index - count);
+    }
+
     /// {@return the element before `entry`, or [#NOT_FOUND] when `entry` is the first; `entry` may be the end}
     public static int previous(long listpack, int entry) {
         if (entry == HEADER_BYTES) {
             return NOT_FOUND;
+        }
+        int last = Memory.getByte(listpack + entry - 1);
+        if (last >= 0) {
+            return entry - 1 - last;
         }
         long encoded = ListpackEncoding.readBacklen(listpack + entry - 1);
         return (int) (entry - encoded - ListpackElements.backlenBytes(encoded));
@@ -73,15 +90,17 @@ public final class Listpack extends PackFrame {
     ///
     /// @return the field that is `wanted` (its value is the next element), or [#NOT_FOUND]
     public static int findField(long listpack, ListpackElement wanted) {
-        long entry = listpack + HEADER_BYTES;
-        for (int lead = lead(entry); lead != ListpackEncoding.END; lead = lead(entry)) {
-            if (entryMatches(entry, lead, wanted)) {
-                return (int) (entry - listpack);
-            }
-            entry += entryBytes(entry, lead);
-            entry += entryBytes(entry);
-        }
-        return NOT_FOUND;
+        return (int) locateField(listpack, wanted);
+    }
+
+    /// {@return the same as [#findField], with the number of pairs before the field in the upper half}
+    public static long locateField(long listpack, ListpackElement wanted) {
+        return locate(listpack, wanted, 2, true);
+    }
+
+    /// {@return the length of the longest text among the fields of (field, value) pairs}
+    public static int longestField(long listpack) {
+        return longestText(listpack, 2, true);
     }
 
     /// {@return the size of the blob with one more element, wherever it goes; do not make the change if this is above
@@ -102,7 +121,9 @@ public final class Listpack extends PackFrame {
 
     /// Adds an element at the end. The blob must have room for [#bytesAfterInsert].
     public static void append(long listpack, ListpackElement element) {
-        insert(listpack, end(listpack), element);
+        long end = listpack + end(listpack);
+        element.writeTo(end);
+        endAt(listpack, end + element.entryBytes(), 1);
     }
 
     /// Inserts an element before the one at `entry`, or at the end. The blob must have room for [#bytesAfterInsert].
@@ -159,14 +180,14 @@ public final class Listpack extends PackFrame {
 
     /// Adds all elements of another listpack at the end. The blob must have room for both.
     public static void appendAll(long listpack, long other) {
-        int elements = count(other);
-        int bytes = bytes(other) - EMPTY_BYTES;
-        int end = end(listpack);
-        splice(listpack, end, 0, bytes);
-        Memory.copy(other + HEADER_BYTES, listpack + end, bytes);
-        int stated = statedCount(listpack);
-        int sum = Math.min(stated + elements, COUNT_UNKNOWN);
-        Memory.putShort(listpack + COUNT_OFFSET, (short) sum);
+        appendRange(listpack, other, HEADER_BYTES, end(other), count(other));
+    }
+
+    /// Adds the `count` elements between two places of another listpack at the end. The blob must have room for them.
+    public static void appendRange(long listpack, long other, int from, int to, int count) {
+        long end = listpack + end(listpack);
+        Memory.copy(other + from, end, to - from);
+        endAt(listpack, end + to - from, count);
     }
 
     /// {@return the size of a listpack of the elements from `entry` on}
@@ -192,11 +213,6 @@ public final class Listpack extends PackFrame {
     }
 
     private static int entryBytes(long entry) {
-        return entryBytes(entry, lead(entry));
-    }
-
-    private static int entryBytes(long entry, int lead) {
-        long encoded = ListpackEncoding.encodedBytes(entry, lead);
-        return (int) encoded + ListpackElements.backlenBytes(encoded);
+        return stepBytes(entry, true);
     }
 }

@@ -4,6 +4,7 @@ package dev.dunlin.store.value.encoding;
 import dev.dunlin.formats.codec.IntegerText;
 import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.formats.rdb.ListpackElements;
 
 /// Text to put into a listpack or to look for in one. It is examined once, and can then be used several times.
@@ -25,7 +26,9 @@ public final class ListpackElement {
     /// 0 when the bytes are in `array`.
     private long address;
 
+    /// Negative for an integer whose text has not been needed yet.
     private int textBytes;
+
     private int encodedBytes;
 
     /// Refers to `bytes` bytes of native memory.
@@ -33,12 +36,10 @@ public final class ListpackElement {
         array = NO_BYTES;
         address = source;
         textBytes = bytes;
-        integer = false;
-        if (bytes > 0
-                && bytes <= IntegerText.TEXT_BYTES_MAX
-                && mayBeDecimal(Memory.getByte(source))) {
-            Memory.copyOut(source, digits, 0, bytes);
-            detectInteger(digits, 0);
+        integer =
+                bytes > 0 && mayBeDecimal(Memory.getByte(source)) && Decimal.isLong(source, bytes);
+        if (integer) {
+            value = Decimal.parseLong(source, bytes);
         }
         encodedBytes =
                 integer
@@ -78,9 +79,7 @@ public final class ListpackElement {
 
     /// Stands for the decimal text of an integer.
     public ListpackElement ofInteger(long number) {
-        textBytes = IntegerText.write(number, digits, 0);
-        array = digits;
-        arrayIndex = 0;
+        textBytes = -1;
         address = 0;
         integer = true;
         value = number;
@@ -100,6 +99,11 @@ public final class ListpackElement {
 
     /// {@return the size of the text, even if it is stored as an integer}
     public int textBytes() {
+        if (textBytes < 0) {
+            textBytes = IntegerText.write(value, digits, 0);
+            array = digits;
+            arrayIndex = 0;
+        }
         return textBytes;
     }
 
@@ -120,11 +124,36 @@ public final class ListpackElement {
 
     /// Copies the text into native memory.
     public void copyText(long target) {
+        int bytes = textBytes();
         if (address != 0) {
-            Memory.copy(address, target, textBytes);
+            Memory.copy(address, target, bytes);
         } else {
-            Memory.copyIn(array, arrayIndex, target, textBytes);
+            Memory.copyIn(array, arrayIndex, target, bytes);
         }
+    }
+
+    /// Two bytes of the encoded element tell it from most others: the last two of a string, or the lowest two of an integer.
+    ///
+    /// @return where they are in the encoded element
+    int probeOffset() {
+        return integer ? (encodedBytes > 2 ? 1 : 0) : Math.max(0, encodedBytes - 2);
+    }
+
+    /// {@return the bytes at [#probeOffset], little-endian; only one if the encoded element has no more}
+    int probe() {
+        if (integer) {
+            int low = (int) value & 0xffff;
+            return encodedBytes == 2 ? 0xc0 | (low >> 8 & 0x1f) | (low & 0xff) << 8 : low;
+        }
+        return switch (textBytes) {
+            case 0 -> 0x80;
+            case 1 -> 0x81 | textByte(0) << 8;
+            default -> textByte(textBytes - 2) | textByte(textBytes - 1) << 8;
+        };
+    }
+
+    private int textByte(int index) {
+        return (address != 0 ? Memory.getByte(address + index) : array[arrayIndex + index]) & 0xff;
     }
 
     private static boolean mayBeDecimal(byte first) {
@@ -139,7 +168,7 @@ public final class ListpackElement {
     }
 
     public boolean textEquals(long other, int bytes) {
-        if (bytes != textBytes) {
+        if (bytes != textBytes()) {
             return false;
         }
         if (address != 0) {

@@ -112,19 +112,7 @@ public final class ListpackEncoding {
     }
 
     public static int integerBytes(long value) {
-        if (value >= 0 && value <= 127) {
-            return 1;
-        }
-        if (value >= -4096 && value <= 4095) {
-            return 2;
-        }
-        if (value == (short) value) {
-            return 3;
-        }
-        if (value >= -(1 << 23) && value < 1 << 23) {
-            return 4;
-        }
-        return value == (int) value ? 5 : 9;
+        return ListpackElements.integerBytes(value);
     }
 
     /// Writes an integer without a back length, and returns the address after it.

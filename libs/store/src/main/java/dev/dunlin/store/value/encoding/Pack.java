@@ -23,16 +23,12 @@ public final class Pack extends PackFrame {
 
     /// {@return the element after the one at `at`, or the end when there is none}
     public static int next(long pack, int at) {
-        return at + ListpackEncoding.encodedBytes(pack + at);
+        return at + stepBytes(pack + at, false);
     }
 
     /// {@return the place after `count` elements, which must exist}
     public static int skip(long pack, int from, int count) {
-        int at = from;
-        for (int i = 0; i < count; i++) {
-            at = next(pack, at);
-        }
-        return at;
+        return (int) (skip(pack + from, count, false) - pack);
     }
 
     /// {@return the element with this index, which must exist}
@@ -55,12 +51,12 @@ public final class Pack extends PackFrame {
     ///
     /// @return the one that is `wanted`, or [#NOT_FOUND]
     public static int find(long pack, ListpackElement wanted, int group) {
-        for (int at = HEADER_BYTES; !isEnd(pack, at); at = skip(pack, at, group)) {
-            if (matches(pack, at, wanted)) {
-                return at;
-            }
-        }
-        return NOT_FOUND;
+        return (int) locate(pack, wanted, group, false);
+    }
+
+    /// {@return the length of the longest element's text}
+    public static int longestText(long pack) {
+        return longestText(pack, 1, false);
     }
 
     public static long bytesAfterAppend(long pack, ListpackElement element) {

@@ -3,6 +3,8 @@ package dev.dunlin.store.value.encoding;
 
 import dev.dunlin.base.Invariant;
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.number.Decimal;
+import dev.dunlin.formats.rdb.ListpackElements;
 
 /// The header and the end mark of a blob of elements, and how one element is read: all that does not depend on what lies between elements.
 ///
@@ -14,6 +16,9 @@ import dev.dunlin.formats.memory.Memory;
 /// A `count` of 65535 means that the elements have to be counted. Elements ([ListpackEncoding]) are identified by their offset
 /// from the start of the blob, so that the offset stays valid when the whole blob moves. After a change, only the offsets before
 /// it are still valid.
+///
+/// Every element has its shortest encoding, and a text that is an integer is stored as one. Searches rely on that, so a blob from
+/// outside is stored as it is only after its reader has checked this.
 ///
 /// Thread: the one that owns the memory.
 public abstract sealed class PackFrame permits Listpack, Pack {
@@ -118,6 +123,70 @@ public abstract sealed class PackFrame permits Listpack, Pack {
         if (stated != COUNT_UNKNOWN) {
             Memory.putShort(blob + COUNT_OFFSET, (short) (stated + change));
         }
+    }
+
+    /// {@return the distance from an element to the next one}
+    static int stepBytes(long entry, boolean backlens) {
+        int lead = lead(entry);
+        if ((lead & 0xc0) == 0x80) {
+            return lead - (backlens ? 0x7e : 0x7f);
+        }
+        int encoded = (int) ListpackEncoding.encodedBytes(entry, lead);
+        return backlens ? encoded + ListpackElements.backlenBytes(encoded) : encoded;
+    }
+
+    /// {@return the place after `count` elements, which must exist}
+    static long skip(long entry, int count, boolean backlens) {
+        long at = entry;
+        // Not a counted loop, whose unrolling would cost more than the one or two steps that are
+        // usual.
+        for (long left = count; left != 0; left--) {
+            at += stepBytes(at, backlens);
+        }
+        return at;
+    }
+
+    /// Compares the first of every `group` elements, of which there are at most three.
+    ///
+    /// Only two bytes of most elements are compared, whatever their lengths. So the CPU has no branch to mispredict.
+    ///
+    /// @return the one that is `wanted` in the lower half, and how many groups come before it in the upper half; or [#NOT_FOUND]
+    static long locate(long blob, ListpackElement wanted, int group, boolean backlens) {
+        int probeOffset = wanted.probeOffset();
+        int probe = wanted.probe();
+        int mask = wanted.encodedBytes() == 1 ? 0xff : 0xffff;
+        long last = blob + end(blob) - wanted.encodedBytes();
+        long entry = blob + HEADER_BYTES;
+        for (long passed = 0; entry <= last; passed += 1L << Integer.SIZE) {
+            if ((Memory.getShort(entry + probeOffset) & mask) == probe
+                    && entryMatches(entry, lead(entry), wanted)) {
+                return passed | (entry - blob);
+            }
+            entry += stepBytes(entry, backlens);
+            if (group > 1) {
+                entry += stepBytes(entry, backlens);
+            }
+            if (group > 2) {
+                entry += stepBytes(entry, backlens);
+            }
+        }
+        return NOT_FOUND;
+    }
+
+    /// {@return the length of the longest text among the first of every `group` elements}
+    static int longestText(long blob, int group, boolean backlens) {
+        int longest = 0;
+        for (int at = HEADER_BYTES;
+                !isEnd(blob, at);
+                at = (int) (skip(blob + at, group, backlens) - blob)) {
+            longest =
+                    Math.max(
+                            longest,
+                            isInteger(blob, at)
+                                    ? Decimal.length(integer(blob, at))
+                                    : stringBytes(blob, at));
+        }
+        return longest;
     }
 
     static boolean entryMatches(long entry, int lead, ListpackElement wanted) {

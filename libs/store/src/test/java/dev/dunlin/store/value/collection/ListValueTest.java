@@ -16,6 +16,7 @@ import dev.dunlin.store.offheap.NodeChain;
 import dev.dunlin.store.offheap.SlabAllocator;
 import dev.dunlin.store.value.Values;
 import dev.dunlin.store.value.encoding.Listpack;
+import dev.dunlin.store.value.encoding.ListpackElement;
 import dev.dunlin.store.value.encoding.NativeBlob;
 import dev.dunlin.testkit.Repetition;
 import java.util.ArrayList;
@@ -78,6 +79,27 @@ class ListValueTest {
 
         void pushAll(List<String> words) {
             list().pushAll(words.stream().map(word -> Blob.of(word.getBytes(ISO_8859_1))).toList());
+            model.addAll(words);
+        }
+
+        void pushListpack(List<String> words) {
+            List<ListpackElement> elements =
+                    words.stream()
+                            .map(word -> new ListpackElement().ofBytes(word.getBytes(ISO_8859_1)))
+                            .toList();
+            byte[] listpack =
+                    new byte
+                            [Listpack.EMPTY_BYTES
+                                    + elements.stream()
+                                            .mapToInt(ListpackElement::entryBytes)
+                                            .sum()];
+            int block = keyspace.allocator().allocate(listpack.length);
+            long address = keyspace.allocator().address(block);
+            Listpack.writeEmpty(address);
+            elements.forEach(element -> Listpack.append(address, element));
+            Memory.copyOut(address, listpack, 0, listpack.length);
+            keyspace.allocator().free(block);
+            list().pushListpack(listpack);
             model.addAll(words);
         }
 
@@ -251,7 +273,14 @@ class ListValueTest {
         boolean first = random.nextBoolean();
         switch (random.nextInt(size > 3000 ? 20 : 14)) {
             case 0, 1, 2 -> box.push(first, word(random));
-            case 3 -> box.pushAll(random.ints(200).mapToObj(_ -> word(random)).toList());
+            case 3 -> {
+                List<String> words = random.ints(200).mapToObj(_ -> word(random)).toList();
+                if (first) {
+                    box.pushAll(words);
+                } else {
+                    box.pushListpack(words);
+                }
+            }
             case 4, 5, 6, 7 -> {
                 if (size > 0) {
                     box.insert(first, random.nextInt(size), word(random));

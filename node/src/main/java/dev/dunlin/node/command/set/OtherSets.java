@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.command.set;
+
+import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.store.value.collection.SetMember;
+import dev.dunlin.store.value.collection.SetValue;
+import dev.dunlin.store.value.encoding.PackIndex;
+import java.util.Arrays;
+
+/// Looks up members of a command's first set in its other sets, in their order.
+///
+/// Thread: the node's loop; valid for one command.
+final class OtherSets {
+    private final SetValue others;
+    private final int[] refs;
+    private final PackIndex[] indexes;
+
+    /// @param refs the first set and the others; missing keys come last
+    OtherSets(CommandContext ctx, int[] refs) {
+        this.others = ctx.values().otherSets();
+        this.refs = refs;
+        this.indexes = new PackIndex[Math.min(refs.length - 1, PackIndex.INPUTS_MAX)];
+        Arrays.setAll(indexes, _ -> new PackIndex());
+    }
+
+    boolean allContain(SetMember member) {
+        for (int i = 1; i < refs.length; i++) {
+            if (refs[i] != refs[0] && !contains(i, member)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    boolean anyContains(SetMember member) {
+        for (int i = 1; i < refs.length && refs[i] != CommandContext.MISSING; i++) {
+            if (contains(i, member)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean contains(int set, SetMember member) {
+        others.open(refs[set]);
+        return set <= indexes.length
+                ? others.contains(member, indexes[set - 1])
+                : others.contains(member);
+    }
+}
