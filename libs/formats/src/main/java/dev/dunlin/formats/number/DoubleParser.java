@@ -70,16 +70,23 @@ public final class DoubleParser {
         if (bytes == 1 || point > Wide.PLACES_MAX || places > Wide.PLACES_MAX) {
             return Double.NaN;
         }
-        if (point + places > EXACT_DIGITS) {
-            return nearest(whole, number, places);
-        }
-        // Both are exact, so their quotient is the nearest double.
-        long unit = Wide.powerOfTen(places);
-        return (double) (whole * unit + number) / unit;
+        return nearest(whole, number, places);
     }
 
     /// {@return the double that is nearest to `whole + decimals / 10^places`}
-    private static double nearest(long whole, long decimals, int places) {
+    ///
+    /// @param whole not negative
+    /// @param places up to [Wide#PLACES_MAX]
+    public static double nearest(long whole, long decimals, int places) {
+        if (places > EXACT_DIGITS || whole >= Wide.powerOfTen(EXACT_DIGITS - places)) {
+            return nearestOfMany(whole, decimals, places);
+        }
+        // Both are exact, so their quotient is the nearest double.
+        long unit = Wide.powerOfTen(places);
+        return (double) (whole * unit + decimals) / unit;
+    }
+
+    private static double nearestOfMany(long whole, long decimals, int places) {
         long high = whole;
         long low = Wide.fraction(decimals, places);
         int exponent = -Long.SIZE;

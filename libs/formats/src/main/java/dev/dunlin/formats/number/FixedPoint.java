@@ -5,7 +5,7 @@ package dev.dunlin.formats.number;
 ///
 /// Thread: stateless.
 public final class FixedPoint {
-    public static final int PLACES_MAX = 18;
+    public static final int PLACES_MAX = Wide.PLACES_MAX;
 
     /// A sign, the digits of a `long`, the point and the decimals.
     public static final int BYTES_MAX = Decimal.LONG_CHARS_MAX + 1 + PLACES_MAX;
@@ -24,7 +24,7 @@ public final class FixedPoint {
         if (!(size < 0x1p63)) {
             throw new IllegalArgumentException("too large for a fixed point: " + value);
         }
-        long power = Math.powExact(10L, places);
+        long power = Wide.powerOfTen(places);
         long whole = (long) size;
         long decimals = scaled(size - (double) whole, power);
         if (decimals == power) {
@@ -48,17 +48,7 @@ public final class FixedPoint {
         if (exponent < -Long.SIZE) {
             return 0;
         }
-        // The fraction is `mantissa` / 2^(64 + shift), so the upper half of the product has the
-        // result.
-        long mantissa =
-                Double.doubleToRawLongBits(fraction) << (Long.SIZE - 1 - FRACTION_BITS)
-                        | Long.MIN_VALUE;
-        int shift = -exponent - 1;
-        // The power is doubled to get one more bit, which says whether the rest is at least a half.
-        long high = Math.unsignedMultiplyHigh(mantissa, 2 * power);
-        long halves = high >>> shift;
-        boolean exact = halves << shift == high && mantissa * 2 * power == 0;
-        long result = halves >>> 1;
-        return (halves & 1) == 0 || (exact && result % 2 == 0) ? result : result + 1;
+        int shift = FRACTION_BITS - exponent;
+        return Wide.roundedProduct((long) Math.scalb(fraction, shift), power, shift);
     }
 }

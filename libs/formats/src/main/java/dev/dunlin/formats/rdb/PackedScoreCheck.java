@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.formats.rdb;
 
-import dev.dunlin.formats.number.DecimalFraction;
+import dev.dunlin.formats.number.DoubleParser;
 import dev.dunlin.formats.number.ScoreText;
+import dev.dunlin.formats.number.Wide;
 import java.util.Arrays;
 
 /// Checks whether the listpack of a sorted set is in order, and has each score in the form that a node would give it.
@@ -76,6 +77,7 @@ final class PackedScoreCheck {
         boolean negative = text[pairs.textIndex()] == '-';
         int first = pairs.textIndex() + (negative ? 1 : 0);
         int point = -1;
+        long whole = 0;
         long digits = 0;
         for (int at = first; at < end; at++) {
             int digit = text[at] - '0';
@@ -83,16 +85,18 @@ final class PackedScoreCheck {
                 digits = digits * 10 + digit;
             } else if (text[at] == '.' && point < 0) {
                 point = at;
+                whole = digits;
+                digits = 0;
             } else {
                 return otherScore();
             }
         }
         int count = end - first - 1;
-        if (point <= first || count > DecimalFraction.DIGITS_MAX) {
+        if (point <= first || count > Wide.PLACES_MAX) {
             return otherScore();
         }
         int places = end - point - 1;
-        double size = DecimalFraction.of(digits, places);
+        double size = DoubleParser.nearest(whole, digits, places);
         double score = negative ? -size : size;
         boolean surelyShortest =
                 count <= UNIQUE_DIGITS_MAX
