@@ -299,6 +299,12 @@ class SetAsideTest {
         lead(primary, ahead);
         TestNodes.meet(List.of(primary, ahead, stale));
         TestNodes.replicate(stale, primary);
+        // Until a heartbeat has brought the shard's id, its data looks like that of another shard.
+        Await.until(
+                "it knows its shard",
+                () ->
+                        ask(stale, "CLUSTER", "MYSHARDID")
+                                .equals(ask(primary, "CLUSTER", "MYSHARDID")));
         ask(stale, "SAVE");
         stale.close();
         Await.until("it serves", () -> line(primary, "SET last 1").equals("+OK"));
