@@ -132,6 +132,11 @@ public final class ClientRegistry {
         return Collections.unmodifiableCollection(clients.values());
     }
 
+    /// {@return the client with this id, or null}
+    public @Nullable Client find(long id) {
+        return clients.get(id);
+    }
+
     int count() {
         return clients.size();
     }

@@ -150,6 +150,9 @@ public final class KeyWaiters {
     private final Map<KeyName, Map<Need, SequencedSet<Waiter>>> byKey = new HashMap<>();
     private final Set<Waiter> all = new LinkedHashSet<>();
 
+    /// For each key, how many waits end also when it is deleted.
+    private final Map<KeyName, Integer> waitsAlsoDeleted = new HashMap<>();
+
     /// The keys to try, each with whether only a timer has made it ready.
     private final SequencedMap<KeyName, Boolean> ready = new LinkedHashMap<>();
 
@@ -183,10 +186,7 @@ public final class KeyWaiters {
 
     /// {@return how many of [#keys] have a client whose wait ends also when the key is deleted}
     public int keysAlsoDeleted() {
-        return (int)
-                byKey.values().stream()
-                        .filter(queues -> queues.keySet().stream().anyMatch(Need::alsoWithoutKey))
-                        .count();
+        return waitsAlsoDeleted.size();
     }
 
     /// {@return whether [#serve] has work}
@@ -227,6 +227,7 @@ public final class KeyWaiters {
                     .computeIfAbsent(wish.need(i), _ -> LinkedHashSet.newLinkedHashSet(1))
                     .add(waiter);
         }
+        countAlsoDeleted(waiter, 1);
         client.block(waiter);
         retryAfter(ctx, waiter, wish.retryMs);
         if (wish.timeoutMs > 0) {
@@ -422,11 +423,20 @@ public final class KeyWaiters {
             ready.putIfAbsent(waiter.keys.getFirst(), true);
         }
         all.remove(waiter);
+        countAlsoDeleted(waiter, -1);
         for (int i = 0; i < waiter.keys.size(); i++) {
             leaveQueue(waiter, waiter.keys.get(i), waiter.wish.need(i));
         }
         waiter.client.heap().release(heapBytes(waiter.wish) + waiter.command.memoryBytes());
         waiter.command.release();
+    }
+
+    private void countAlsoDeleted(Waiter waiter, int change) {
+        if (waiter.wish.alsoWithoutKey) {
+            for (KeyName key : waiter.keys) {
+                waitsAlsoDeleted.merge(key, change, (was, by) -> was + by == 0 ? null : was + by);
+            }
+        }
     }
 
     /// The queue may be gone already, if the command names a key twice.

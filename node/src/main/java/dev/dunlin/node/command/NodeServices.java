@@ -104,6 +104,9 @@ public interface NodeServices {
     /// {@return all connected clients}
     Collection<Client> clients();
 
+    /// {@return the one of [#clients] that has this id, or null}
+    @Nullable Client client(long id);
+
     CommandTable commands();
 
     /// {@return the commands of the Sentinel port}

@@ -207,12 +207,23 @@ final class WiredServices implements NodeServices {
 
     @Override
     public Collection<Client> clients() {
-        if (parts.replication.asReplica().linkState() != LinkState.CONNECTED) {
+        if (!isLinkedToPrimary()) {
             return parts.clients.all();
         }
         List<Client> all = new ArrayList<>(parts.clients.all());
         all.add(parts.dataSet.primary());
         return all;
+    }
+
+    @Override
+    public @Nullable Client client(long id) {
+        return isLinkedToPrimary() && parts.dataSet.primary().id() == id
+                ? parts.dataSet.primary()
+                : parts.clients.find(id);
+    }
+
+    private boolean isLinkedToPrimary() {
+        return parts.replication.asReplica().linkState() == LinkState.CONNECTED;
     }
 
     @Override

@@ -109,16 +109,6 @@ public final class ClientCommands {
         return RespError.quoted(args.copy(argument), args.bytes(argument));
     }
 
-    /// {@return the client with this id, or null}
-    static @Nullable Client find(CommandContext ctx, long id) {
-        for (Client client : ctx.services().clients()) {
-            if (client.id() == id) {
-                return client;
-            }
-        }
-        return null;
-    }
-
     private static void getName(CommandContext ctx, Args args, ReplyWriter reply) {
         String name = ctx.client().name();
         if (name.isEmpty()) {
@@ -244,7 +234,7 @@ public final class ClientCommands {
         if (args.count() == 4 && !error && !args.is(3, "timeout")) {
             throw new CommandException(UNBLOCK_REASON);
         }
-        Client target = find(ctx, args.longAt(2));
+        Client target = ctx.services().client(args.longAt(2));
         ClientWait wait = target == null ? null : target.blocked();
         Consumer<ReplyWriter> timedOut = wait == null ? null : wait.timedOut();
         if (target == null || wait == null || timedOut == null) {

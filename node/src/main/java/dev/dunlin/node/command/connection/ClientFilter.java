@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// The options of CLIENT LIST and CLIENT KILL that select clients. A client must match all of them; when one is repeated, the last
 /// one counts. Those of [#NEGATABLE] may have `NOT-` in front, as in Valkey.
@@ -78,10 +79,18 @@ final class ClientFilter {
 
     /// {@return the clients that match all options}
     List<Client> selected() {
-        return ctx.services().clients().stream()
+        return candidates()
                 .filter(client -> !skipMe || !client.equals(ctx.client()))
                 .filter(client -> conditions.values().stream().allMatch(all -> all.test(client)))
                 .toList();
+    }
+
+    /// Clients that are named by id are looked up, so the time does not depend on the others.
+    private Stream<Client> candidates() {
+        Set<Long> named = ids.get("id");
+        return named == null
+                ? ctx.services().clients().stream()
+                : named.stream().sorted().flatMap(id -> Stream.ofNullable(ctx.services().client(id)));
     }
 
     /// {@return the position after the option}

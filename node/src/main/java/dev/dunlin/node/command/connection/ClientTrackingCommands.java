@@ -190,7 +190,7 @@ final class ClientTrackingCommands {
                 if (redirect != null) {
                     throw new CommandException(TWO_REDIRECTS);
                 }
-                redirect = ClientCommands.find(ctx, args.longAt(++i));
+                redirect = ctx.services().client(args.longAt(++i));
                 if (redirect == null) {
                     throw new CommandException(NO_REDIRECT_TARGET);
                 }
