@@ -480,8 +480,7 @@ public final class ReplyWriter {
         }
         long value = putShortHeader(at, '$', bytes);
         Memory.copy(address, value, bytes);
-        Memory.putShort(value + bytes, (short) CRLF);
-        at = value + bytes + 2;
+        endLine(value + bytes);
     }
 
     private void longBulk(long address, int bytes) {
@@ -519,8 +518,8 @@ public final class ReplyWriter {
     }
 
     public void bulk(byte[] value) {
-        header('$', value.length);
-        ensure(value.length + 2);
+        ensure(value.length + NUMBER_BYTES_MAX + 2L);
+        putHeader('$', value.length);
         putBytes(value);
         crlf();
     }
@@ -573,9 +572,7 @@ public final class ReplyWriter {
     /// A number as a bulk string, which is how hashes and strings store it.
     public void bulkLong(long value) {
         ensure(NUMBER_BYTES_MAX * 2);
-        putHeader('$', Decimal.length(value));
-        at = Decimal.write(at, value);
-        crlf();
+        endLine(Decimal.write(putShortHeader(at, '$', Decimal.length(value)), value));
     }
 
     /// A double in RESP3, its text as a bulk string in RESP2, see [ScoreText].
@@ -593,12 +590,10 @@ public final class ReplyWriter {
         ensure(bytes + NUMBER_BYTES_MAX);
         if (resp3) {
             put(',');
-        } else {
-            putHeader('$', bytes);
         }
-        Memory.copyIn(digits, 0, at, bytes);
-        at += bytes;
-        crlf();
+        long text = resp3 ? at : putShortHeader(at, '$', bytes);
+        Memory.copyIn(digits, 0, text, bytes);
+        endLine(text + bytes);
     }
 
     /// A number that is already text: a double in RESP3, a bulk string in RESP2.
@@ -704,9 +699,8 @@ public final class ReplyWriter {
         if (value >= 0 && value < SHORT_HEADER_END) {
             at = putShortHeader(at, type, (int) value);
         } else {
-            put(type);
-            at = Decimal.write(at, value);
-            crlf();
+            Memory.putByte(at, (byte) type);
+            endLine(Decimal.write(at + 1, value));
         }
     }
 
@@ -716,9 +710,10 @@ public final class ReplyWriter {
             Memory.putInt(address, type | ('0' + value) << 8 | CRLF << 16);
             return address + 4;
         }
+        int tens = (value * 103) >>> 10;
         Memory.putLong(
                 address,
-                type | ('0' + value / 10) << 8 | ('0' + value % 10) << 16 | (long) CRLF << 24);
+                type | ('0' + tens) << 8 | ('0' + value - 10 * tens) << 16 | (long) CRLF << 24);
         return address + 5;
     }
 
@@ -727,8 +722,13 @@ public final class ReplyWriter {
     }
 
     private void crlf() {
-        Memory.putShort(at, (short) CRLF);
-        at += 2;
+        endLine(at);
+    }
+
+    /// Ends a line at this address, and goes on behind it.
+    private void endLine(long address) {
+        Memory.putShort(address, (short) CRLF);
+        at = address + 2;
     }
 
     private void putBytes(byte[] source) {

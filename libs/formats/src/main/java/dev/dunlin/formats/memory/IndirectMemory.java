@@ -133,6 +133,15 @@ final class IndirectMemory {
         }
     }
 
+    /// {@return the offset of the first byte that differs, or -1}
+    static long mismatch(long left, long right, int bytes) {
+        if (CHECKED) {
+            long _ = Shadow.read(left, bytes);
+            long _ = Shadow.read(right, bytes);
+        }
+        return MemorySegment.mismatch(ALL, left, left + bytes, ALL, right, right + bytes);
+    }
+
     /// {@return whether a copy may be done as reads and writes of words} Those would fail on unwritten bytes.
     static boolean mayCopyWords(long source, long bytes) {
         return !CHECKED || Shadow.isReadable(source, bytes);

@@ -15,6 +15,9 @@ import java.util.Objects;
 public final class Memory {
     private static final int SHORT_COPY_BYTES_MAX = 4 * Long.BYTES;
 
+    /// From here on, the JDK's comparison with vector instructions is worth its calls.
+    private static final int VECTOR_BYTES_MIN = 512;
+
     /// Whether Netty's raw access can be used. The same access through a segment is some twenty calls deep, which is slow until it is compiled,
     /// and slow to compile (ADR 15).
     static final boolean HAS_UNSAFE =
@@ -169,11 +172,31 @@ public final class Memory {
     /// Copies `bytes` bytes of `source`, from `sourceIndex` on, into native memory.
     public static void copyIn(byte[] source, int sourceIndex, long target, int bytes) {
         Objects.checkFromIndexSize(sourceIndex, bytes, source.length);
-        if (RAW) {
+        if (HAS_UNSAFE && bytes >= Integer.BYTES && bytes <= SHORT_COPY_BYTES_MAX) {
+            copyShortIn(source, sourceIndex, target, bytes);
+        } else if (RAW) {
             PlatformDependent.copyMemory(source, sourceIndex, target, bytes);
         } else {
             IndirectMemory.copyIn(source, sourceIndex, target, bytes);
         }
+    }
+
+    /// Copies 4 to 32 bytes as words, of which the last may overlap, for the reason given at [#copyShort].
+    private static void copyShortIn(byte[] source, int from, long target, int bytes) {
+        if (bytes < Long.BYTES) {
+            int last = bytes - Integer.BYTES;
+            putInt(target, PlatformDependent.getInt(source, from));
+            putInt(target + last, PlatformDependent.getInt(source, from + last));
+            return;
+        }
+        int last = bytes - Long.BYTES;
+        if (bytes > 2 * Long.BYTES) {
+            int secondLast = last - Long.BYTES;
+            putLong(target + Long.BYTES, PlatformDependent.getLong(source, from + Long.BYTES));
+            putLong(target + secondLast, PlatformDependent.getLong(source, from + secondLast));
+        }
+        putLong(target, PlatformDependent.getLong(source, from));
+        putLong(target + last, PlatformDependent.getLong(source, from + last));
     }
 
     /// Sets `bytes` bytes from `address` on to `value`.
@@ -189,36 +212,41 @@ public final class Memory {
     /// bytes are unsigned}
     public static int compare(long left, int leftBytes, long right, int rightBytes) {
         int shared = Math.min(leftBytes, rightBytes);
-        int i = 0;
-        for (; i + 8 <= shared; i += 8) {
-            long ofLeft = getLong(left + i);
-            long ofRight = getLong(right + i);
-            if (ofLeft != ofRight) {
-                return Long.compareUnsigned(Long.reverseBytes(ofLeft), Long.reverseBytes(ofRight));
-            }
+        long ofLeft = 0;
+        long ofRight = 0;
+        if (shared >= Long.BYTES) {
+            int at = differingWord(left, right, shared);
+            ofLeft = getLong(left + at);
+            ofRight = getLong(right + at);
+        } else if (shared > 0) {
+            ofLeft = getPrefix(left, shared);
+            ofRight = getPrefix(right, shared);
         }
-        for (; i < shared; i++) {
-            int order = (getByte(left + i) & 0xFF) - (getByte(right + i) & 0xFF);
-            if (order != 0) {
-                return order;
-            }
-        }
-        return leftBytes - rightBytes;
+        return ofLeft == ofRight
+                ? leftBytes - rightBytes
+                : Long.compareUnsigned(Long.reverseBytes(ofLeft), Long.reverseBytes(ofRight));
     }
 
     /// {@return whether two ranges of `bytes` bytes are equal}
     public static boolean equal(long left, long right, int bytes) {
-        int i = 0;
-        for (; i + 8 <= bytes; i += 8) {
-            if (getLong(left + i) != getLong(right + i)) {
-                return false;
-            }
+        if (bytes < Long.BYTES) {
+            return bytes <= 0 || getPrefix(left, bytes) == getPrefix(right, bytes);
         }
-        for (; i < bytes; i++) {
-            if (getByte(left + i) != getByte(right + i)) {
-                return false;
-            }
+        int at = differingWord(left, right, bytes);
+        return getLong(left + at) == getLong(right + at);
+    }
+
+    /// {@return the offset of a word that contains the first difference, or else of the last word} There must be at least 8 bytes.
+    private static int differingWord(long left, long right, int bytes) {
+        int last = bytes - Long.BYTES;
+        if (bytes >= VECTOR_BYTES_MIN) {
+            long first = IndirectMemory.mismatch(left, right, bytes);
+            return first < 0 ? last : (int) Math.min(first, last);
         }
-        return true;
+        long at = 0;
+        while (at < last && getLong(left + at) == getLong(right + at)) {
+            at += Long.BYTES;
+        }
+        return (int) Math.min(at, last);
     }
 }

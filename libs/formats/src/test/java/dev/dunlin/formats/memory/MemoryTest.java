@@ -3,8 +3,11 @@ package dev.dunlin.formats.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Arrays;
+import java.util.Random;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -45,6 +48,50 @@ class MemoryTest {
             byte[] found = new byte[BYTES];
             Memory.copyOut(region.address(), found, 0, BYTES);
             assertThat(found).as("%d bytes", length).isEqualTo(model);
+        }
+    }
+
+    @Test
+    void givenAnArrayOfAnyLength_whenCopiedIn_thenOnlyItsBytesChange() {
+        byte[] source = new byte[BYTES];
+        new Random(1).nextBytes(source);
+        for (int length = 0; length <= LONGEST; length++) {
+            Memory.fill(region.address(), BYTES, (byte) 0);
+
+            Memory.copyIn(source, 3, region.address() + SOURCE, length);
+
+            byte[] model = new byte[BYTES];
+            System.arraycopy(source, 3, model, SOURCE, length);
+            byte[] found = new byte[BYTES];
+            Memory.copyOut(region.address(), found, 0, BYTES);
+            assertThat(found).as("%d bytes", length).isEqualTo(model);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 7, 8, 9, 15, 16, 17, 31, 511, 512, 513, 700})
+    void givenRangesThatDifferAnywhere_whenCompared_thenTheyAreOrderedAsArraysAre(int length) {
+        var random = new Random(length);
+        try (var both = NativeRegion.reserve(2L * length + 2)) {
+            for (int differs = 0; differs <= length; differs++) {
+                byte[] left = new byte[length];
+                random.nextBytes(left);
+                byte[] right = new byte[Math.max(0, length - 1 + random.nextInt(3))];
+                random.nextBytes(right);
+                System.arraycopy(left, 0, right, 0, Math.min(differs, right.length));
+                long second = both.address() + length;
+                Memory.copyIn(left, 0, both.address(), length);
+                Memory.copyIn(right, 0, second, right.length);
+                int shared = Math.min(length, right.length);
+
+                assertThat(
+                                Integer.signum(
+                                        Memory.compare(
+                                                both.address(), length, second, right.length)))
+                        .isEqualTo(Integer.signum(Arrays.compareUnsigned(left, right)));
+                assertThat(Memory.equal(both.address(), second, shared))
+                        .isEqualTo(Arrays.equals(left, 0, shared, right, 0, shared));
+            }
         }
     }
 }
