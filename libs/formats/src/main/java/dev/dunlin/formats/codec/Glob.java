@@ -25,6 +25,10 @@ public final class Glob {
 
     private final byte[] pattern;
     private final boolean matchesAll;
+
+    /// How many bytes at the start of the pattern stand for themselves.
+    private final int plainBytes;
+
     private final boolean ignoreCase;
 
     /// Whether the part after a star matches nowhere in the rest of the text. Then earlier stars need not try any further.
@@ -39,6 +43,15 @@ public final class Glob {
         this.pattern = pattern;
         this.ignoreCase = ignoreCase;
         this.matchesAll = pattern.length == 1 && pattern[0] == '*';
+        int plain = 0;
+        while (plain < pattern.length && !isSpecial(pattern[plain])) {
+            plain++;
+        }
+        this.plainBytes = plain;
+    }
+
+    private static boolean isSpecial(byte c) {
+        return c == '*' || c == '?' || c == '[' || c == '\\';
     }
 
     /// {@return whether the pattern is just `*`; then callers need not match at all}
@@ -48,10 +61,7 @@ public final class Glob {
 
     /// {@return a key whose slot all keys have that can match, or null when they may be in several}
     public byte @Nullable [] keyOfSlot() {
-        int plain = 0;
-        while (plain < pattern.length && "*?[\\".indexOf(pattern[plain]) < 0) {
-            plain++;
-        }
+        int plain = plainBytes;
         if (plain == pattern.length) {
             return pattern.clone();
         }
@@ -65,9 +75,17 @@ public final class Glob {
 
     /// {@return whether the pattern matches all of these bytes}
     public boolean matches(long address, int bytes) {
+        // Most texts that do not match differ in the plain start. The last byte is left over,
+        // because the end of a text has its own rules.
+        int plain = ignoreCase ? 0 : Math.clamp(bytes - 1L, 0, plainBytes);
+        for (int i = 0; i < plain; i++) {
+            if (pattern[i] != Memory.getByte(address + i)) {
+                return false;
+            }
+        }
         hopeless = false;
-        stepsLeft = (long) STEPS_FOR_EACH_BYTE * bytes + 2L * pattern.length;
-        return matches(0, address, address + bytes, 0);
+        stepsLeft = (long) STEPS_FOR_EACH_BYTE * bytes + 2L * pattern.length - plain;
+        return matches(plain, address + plain, address + bytes, 0);
     }
 
     private boolean matches(int from, long text, long end, int nesting) {
@@ -80,7 +98,7 @@ public final class Glob {
             stepsLeft--;
             switch (pattern[p]) {
                 case '*' -> {
-                    return matchesStar(p, at, end, nesting);
+                    return p + 1 == pattern.length || matchesStar(p, at, end, nesting);
                 }
                 case '?' -> at++;
                 case '[' -> {
@@ -120,8 +138,12 @@ public final class Glob {
         if (p + 1 == pattern.length) {
             return true;
         }
+        byte next = pattern[p + 1];
+        boolean isPlain = !ignoreCase && !isSpecial(next);
         for (long at = text; at < end; at++) {
-            if (matches(p + 1, at, end, nesting + 1)) {
+            if (isPlain && Memory.getByte(at) != next) {
+                stepsLeft--;
+            } else if (matches(p + 1, at, end, nesting + 1)) {
                 return true;
             }
             if (hopeless || stepsLeft < 0) {
@@ -155,7 +177,7 @@ public final class Glob {
                 int low = fold((byte) Math.min(pattern[p], pattern[p + 2]));
                 int high = fold((byte) Math.max(pattern[p], pattern[p + 2]));
                 p += 2;
-                match |= fold(c) >= low && fold(c) <= high;
+                match |= (fold(c) - low | high - fold(c)) >= 0;
             } else {
                 match |= fold(pattern[p]) == fold(c);
             }
