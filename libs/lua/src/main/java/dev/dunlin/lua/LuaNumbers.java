@@ -17,6 +17,9 @@ public final class LuaNumbers {
     /// Whole numbers below this have at most [#DIGITS] digits.
     private static final double PLAIN_MAX = 1e14;
 
+    /// Every whole number of so many digits is a double.
+    private static final int EXACT_DIGITS = 15;
+
     private static final MathContext ROUNDING = new MathContext(DIGITS, RoundingMode.HALF_EVEN);
 
     /// The longest text that is read as a number.
@@ -45,7 +48,7 @@ public final class LuaNumbers {
         if (Double.isNaN(value) || Double.isInfinite(value)) {
             return special(value);
         }
-        BigDecimal rounded = new BigDecimal(value).round(ROUNDING).stripTrailingZeros();
+        BigDecimal rounded = rounded(value).stripTrailingZeros();
         String digits = rounded.unscaledValue().abs().toString();
         int exponent = digits.length() - rounded.scale() - 1;
         var text = new StringBuilder(isNegative(value) ? "-" : "");
@@ -57,6 +60,16 @@ public final class LuaNumbers {
             return text.append(exponentText(exponent)).toString();
         }
         return text.append(rounded.abs().toPlainString()).toString();
+    }
+
+    /// The shortest digits of a double are quick to find. They round as its exact value does, unless they end at the halfway point or the
+    /// double has only a few bits.
+    private static BigDecimal rounded(double value) {
+        BigDecimal shortest = BigDecimal.valueOf(value);
+        boolean decides =
+                shortest.stripTrailingZeros().precision() != DIGITS + 1
+                        && Math.abs(value) >= Double.MIN_NORMAL;
+        return (decides ? shortest : new BigDecimal(value)).round(ROUNDING);
     }
 
     /// {@return `e+14` or `e-07`: a sign and at least two digits, as C writes it}
@@ -121,16 +134,10 @@ public final class LuaNumbers {
         if (start == end) {
             return null;
         }
-        long whole = 0;
         int at = text[start] == '-' ? start + 1 : start;
-        if (end - at <= 15 && at < end) {
-            int digits = at;
-            while (digits < end && text[digits] >= '0' && text[digits] <= '9') {
-                whole = whole * 10 + text[digits++] - '0';
-            }
-            if (digits == end) {
-                return at == start ? (double) whole : -(double) whole;
-            }
+        double size = parseShort(text, at, end);
+        if (size >= 0) {
+            return at == start ? size : -size;
         }
         if (end - start > NUMERAL_BYTES_MAX) {
             if (!mayBeNumeral(text, text[start] == '+' ? start + 1 : at, end)) {
@@ -139,6 +146,29 @@ public final class LuaNumbers {
             throw LuaError.inBuiltin("number is longer than " + NUMERAL_BYTES_MAX + " characters");
         }
         return parseAny(new String(text, start, end - start, ISO_8859_1));
+    }
+
+    /// {@return the number of a short text of digits with at most one point, or -1} Both its digits and its power of ten are exact as doubles, so their
+    /// quotient is rounded correctly.
+    private static double parseShort(byte[] text, int start, int end) {
+        if (end - start > EXACT_DIGITS) {
+            return -1;
+        }
+        long digits = 0;
+        int point = -1;
+        for (int at = start; at < end; at++) {
+            if (text[at] >= '0' && text[at] <= '9') {
+                digits = digits * 10 + text[at] - '0';
+            } else if (text[at] == '.' && point < 0) {
+                point = at;
+            } else {
+                return -1;
+            }
+        }
+        if (point < 0) {
+            return end > start ? digits : -1;
+        }
+        return end - start > 1 ? digits / (double) Math.powExact(10L, end - point - 1) : -1;
     }
 
     /// {@return whether a long text without a sign has only the characters of a decimal or hexadecimal number}
@@ -155,7 +185,7 @@ public final class LuaNumbers {
 
     /// {@return whether the text of a number may contain this character}
     public static boolean isInNumeral(int c) {
-        return NUMERAL_CHARS.indexOf(c) >= 0;
+        return (c >= '0' && c <= '9') || NUMERAL_CHARS.indexOf(c) >= 0;
     }
 
     public static boolean isSpace(int c) {

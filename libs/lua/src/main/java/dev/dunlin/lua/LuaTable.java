@@ -262,6 +262,10 @@ public final class LuaTable {
 
     /// Chooses new sizes for both parts, with room for one more key.
     private void grow(Object extraKey) {
+        if (array.length == 0 && extraKey instanceof LuaString && hasOnlyNames()) {
+            resize(0, keys.length + 1);
+            return;
+        }
         // For each power of two: how many whole numbers between the last one and this one are keys.
         int[] counts = new int[BITS_MAX + 1];
         int wholeNumbers = 0;
@@ -293,6 +297,16 @@ public final class LuaTable {
             }
         }
         resize(size, total - inArray);
+    }
+
+    /// {@return whether each node has a string as its key, and a value} Such a table gets no array part.
+    private boolean hasOnlyNames() {
+        for (int i = 0; i < keys.length; i++) {
+            if (values[i] == null || !(keys[i] instanceof LuaString)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static int count(Object key, int[] counts) {

@@ -160,30 +160,29 @@ final class JsonReader {
     }
 
     private void next() {
-        while (current() == ' ' || current() == '\t' || current() == '\n' || current() == '\r') {
+        int c = current();
+        while (c == ' ' || c == '\t' || c == '\n' || c == '\r') {
             at++;
+            c = current();
         }
         tokenStart = at;
-        if (at >= text.length) {
-            token = Token.END;
-            return;
-        }
-        int c = current();
         token =
                 switch (c) {
-                    case '{' -> Token.OBJECT;
-                    case '}' -> Token.OBJECT_END;
-                    case '[' -> Token.ARRAY;
-                    case ']' -> Token.ARRAY_END;
-                    case ':' -> Token.COLON;
-                    case ',' -> Token.COMMA;
+                    case '{' -> punctuation(Token.OBJECT);
+                    case '}' -> punctuation(Token.OBJECT_END);
+                    case '[' -> punctuation(Token.ARRAY);
+                    case ']' -> punctuation(Token.ARRAY_END);
+                    case ':' -> punctuation(Token.COLON);
+                    case ',' -> punctuation(Token.COMMA);
                     case 0 -> Token.END;
                     case '"' -> string();
                     default -> isNumber(c) ? number() : word();
                 };
-        if (token.text.length() > 0 && "{}[]:,".indexOf(c) >= 0) {
-            at++;
-        }
+    }
+
+    private Token punctuation(Token found) {
+        at++;
+        return found;
     }
 
     private Token fail(String why, int position) {
@@ -255,10 +254,12 @@ final class JsonReader {
     }
 
     private Token string() {
-        int start = ++at;
-        while (at < text.length && text[at] != '"' && text[at] != '\\' && text[at] != 0) {
-            at++;
+        int start = at + 1;
+        int end = start;
+        while (end < text.length && text[end] != '"' && text[end] != '\\' && text[end] != 0) {
+            end++;
         }
+        at = end;
         if (current() == '"') {
             value = LuaString.copy(state, text, start, at++);
             return Token.STRING;
