@@ -42,6 +42,7 @@ public final class Command {
     private long flagBits;
     private final List<String> categories;
     private final List<Command> subcommands;
+    private final @Nullable CommandIndex subcommandIndex;
     private final int firstKey;
     private final int lastKey;
     private final int keyStep;
@@ -102,6 +103,7 @@ public final class Command {
         this.lastKey = range.last;
         this.keyStep = range.step;
         this.container = !subcommands.isEmpty();
+        this.subcommandIndex = container ? indexOf(subcommands) : null;
         this.isExec = name.equals("exec");
         // Shard channels have slots as keys do, but there is nothing in the keyspace.
         this.hasKeys = keySpecs.stream().anyMatch(keys -> !keys.flags().contains("not_key"));
@@ -183,6 +185,12 @@ public final class Command {
             Flag... flags) {
         return new Command(
                 name, arity, List.of(), handler, setOf(flags), split(category), subcommands);
+    }
+
+    private static CommandIndex indexOf(List<Command> subcommands) {
+        Map<String, Command> byName = new HashMap<>();
+        subcommands.forEach(subcommand -> byName.putIfAbsent(subcommand.shortName, subcommand));
+        return new CommandIndex(byName);
     }
 
     private static Set<Flag> setOf(Flag[] flags) {
@@ -312,15 +320,9 @@ public final class Command {
 
     /// {@return the subcommand that the arguments name, or this row if they need none; null if it is unknown}
     public @Nullable Command resolve(Args args) {
-        if (!container || args.count() == 1) {
-            return this;
-        }
-        for (int i = 0; i < subcommands.size(); i++) {
-            if (args.is(1, subcommands.get(i).shortName())) {
-                return subcommands.get(i);
-            }
-        }
-        return null;
+        return subcommandIndex == null || args.count() == 1
+                ? this
+                : subcommandIndex.find(args.address(1), args.bytes(1));
     }
 
     /// {@return position of the first key, 0 when there is none or it is not at a fixed place}
