@@ -8,9 +8,6 @@ import java.util.Map;
 public final class InfoText {
     private static final String LINE_END = "\r\n";
 
-    /// Room for the default sections.
-    private static final int FIRST_CHARS = 8 * 1024;
-
     /// Below this, the error of a product of doubles is far less than [#TIE_DISTANCE].
     private static final double SCALED_MAX = 1e12;
 
@@ -18,7 +15,11 @@ public final class InfoText {
     private static final String UNITS = "KMGTP";
     private static final int UNIT_BITS = 10;
 
-    private final StringBuilder text = new StringBuilder(FIRST_CHARS);
+    private final StringBuilder text;
+
+    public InfoText(int expectedChars) {
+        text = new StringBuilder(expectedChars);
+    }
 
     public InfoText section(String title) {
         if (!text.isEmpty()) {

@@ -190,6 +190,10 @@ public record ReplicationInfo(
         return value ? 1 : 0;
     }
 
+    private static void field(StringBuilder text, String name, long value) {
+        text.append(name).append(':').append(value).append("\r\n");
+    }
+
     private static void field(StringBuilder text, String name, Object value) {
         text.append(name).append(':').append(value).append("\r\n");
     }

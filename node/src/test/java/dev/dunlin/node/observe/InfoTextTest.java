@@ -36,7 +36,7 @@ class InfoTextTest {
 
     @Test
     void givenControlCharacters_whenWritten_thenTheFieldStaysOnItsLine() {
-        assertThat(new InfoText().field("a", 1).field("b", "\tx\r\n\u00e9"))
+        assertThat(new InfoText(0).field("a", 1).field("b", "\tx\r\n\u00e9"))
                 .hasToString("a:1\r\nb: x  \u00e9\r\n");
     }
 }

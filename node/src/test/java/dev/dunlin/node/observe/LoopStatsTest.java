@@ -23,7 +23,7 @@ class LoopStatsTest {
         }
 
         assertThat(readings).isEqualTo(2);
-        var text = new InfoText();
+        var text = new InfoText(0);
         stats.writeInfo(text);
         assertThat(text.toString().lines())
                 .contains(

@@ -10,14 +10,16 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.resp.RespError;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /// The options of CLIENT LIST and CLIENT KILL that select clients. A client must match all of them; when one is repeated, the last
 /// one counts. Those of [#NEGATABLE] may have `NOT-` in front, as in Valkey.
@@ -56,7 +58,7 @@ final class ClientFilter {
     private final boolean listing;
 
     private final Map<String, Predicate<Client>> conditions = new HashMap<>();
-    private final Map<String, Set<Long>> ids = new HashMap<>();
+    private final Map<String, SortedSet<Long>> ids = new HashMap<>();
     private boolean skipMe;
 
     private ClientFilter(CommandContext ctx, Args args, boolean listing) {
@@ -79,18 +81,31 @@ final class ClientFilter {
 
     /// {@return the clients that match all options}
     List<Client> selected() {
-        return candidates()
-                .filter(client -> !skipMe || !client.equals(ctx.client()))
-                .filter(client -> conditions.values().stream().allMatch(all -> all.test(client)))
-                .toList();
+        Predicate<Client> wanted =
+                conditions.values().stream().reduce(Predicate::and).orElse(_ -> true);
+        List<Client> selected = new ArrayList<>();
+        for (Client client : candidates()) {
+            if (wanted.test(client) && !(skipMe && client.equals(ctx.client()))) {
+                selected.add(client);
+            }
+        }
+        return selected;
     }
 
     /// Clients that are named by id are looked up, so the time does not depend on the others.
-    private Stream<Client> candidates() {
-        Set<Long> named = ids.get("id");
-        return named == null
-                ? ctx.services().clients().stream()
-                : named.stream().sorted().flatMap(id -> Stream.ofNullable(ctx.services().client(id)));
+    private Collection<Client> candidates() {
+        SortedSet<Long> named = ids.get("id");
+        if (named == null) {
+            return ctx.services().clients();
+        }
+        List<Client> found = new ArrayList<>();
+        for (long id : named) {
+            Client client = ctx.services().client(id);
+            if (client != null) {
+                found.add(client);
+            }
+        }
+        return found;
     }
 
     /// {@return the position after the option}
@@ -126,7 +141,7 @@ final class ClientFilter {
 
     /// Reads all ids that follow; several such options add up.
     private int ids(String word, int first, boolean not) {
-        Set<Long> wanted = ids.computeIfAbsent(word, none -> new HashSet<>());
+        Set<Long> wanted = ids.computeIfAbsent(word, none -> new TreeSet<>());
         int at = first;
         do {
             long id = args.longAt(at++, listing ? INVALID_ID : BAD_ID);

@@ -34,6 +34,9 @@ public final class InfoReport {
     /// How many keys are sampled for the average TTL.
     private static final int TTL_SAMPLES = 20;
 
+    /// About the average length of a section.
+    private static final int SECTION_CHARS = 640;
+
     private static final Pattern SEPARATORS = Pattern.compile("[#:\\r\\n]");
 
     private final CommandContext ctx;
@@ -49,7 +52,7 @@ public final class InfoReport {
 
     /// {@return the text of these sections}
     public String text(Set<InfoSection> sections) {
-        var text = new InfoText();
+        var text = new InfoText(SECTION_CHARS * sections.size());
         for (InfoSection section : InfoSection.values()) {
             if (sections.contains(section)) {
                 write(section, text.section(section.title()));
@@ -95,7 +98,7 @@ public final class InfoReport {
 
     private String replication() {
         Settings settings = services.settings();
-        var text = new StringBuilder();
+        var text = new StringBuilder(SECTION_CHARS);
         new ReplicationInfo(
                         settings.get(Directives.REPLICA_PRIORITY),
                         settings.get(Directives.REPLICA_READ_ONLY),

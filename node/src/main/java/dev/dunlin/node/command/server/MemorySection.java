@@ -11,8 +11,8 @@ import dev.dunlin.node.observe.InfoText;
 import dev.dunlin.node.observe.MemoryFacts;
 import dev.dunlin.node.observe.Observation;
 import dev.dunlin.node.observe.ProcessStats;
+import dev.dunlin.store.keyspace.FunctionLibraries;
 import dev.dunlin.store.keyspace.Keyspace;
-import java.util.List;
 
 /// INFO's section about memory. The MEMORY commands and the metrics use the same figures.
 ///
@@ -82,13 +82,13 @@ public final class MemorySection {
 
     private static MemoryFacts.Scripts scripts(CommandContext ctx) {
         KeyspaceStats stats = ctx.services().stats();
-        List<byte[]> libraries = ctx.keyspace().libraries().sources();
+        FunctionLibraries libraries = ctx.keyspace().libraries();
         return new MemoryFacts.Scripts(
                 stats.scripts,
                 stats.scriptBytes,
-                libraries.isEmpty() ? 0 : stats.functions,
+                libraries.size() == 0 ? 0 : stats.functions,
                 libraries.size(),
-                libraries.stream().mapToLong(text -> text.length).sum());
+                libraries.bytes());
     }
 
     static void write(InfoText text, MemoryFacts memory) {

@@ -171,6 +171,29 @@ class ClientControlTest {
     }
 
     @Test
+    void
+            givenGroupReadersThatShareAKey_whenTheyLeave_thenInfoCountsTheKeysThatTheOthersStillNeed() {
+        try (var admin = connect();
+                var both = connect();
+                var one = connect()) {
+            String ofBoth = id(both);
+            String ofOne = id(one);
+            admin.call("XGROUP", "CREATE", "a", "g", "$", "MKSTREAM");
+            admin.call("XGROUP", "CREATE", "b", "g", "$", "MKSTREAM");
+            both.send("XREADGROUP GROUP g x BLOCK 0 STREAMS a b b > > >\r\n");
+            one.send("XREADGROUP GROUP g y BLOCK 0 STREAMS a >\r\n");
+            Await.until("they wait", () -> isBlocked(admin, ofBoth) && isBlocked(admin, ofOne));
+            assertThat(TestNodes.info(node, "total_blocking_keys_on_nokey")).isEqualTo("2");
+
+            admin.call("CLIENT", "UNBLOCK", ofBoth);
+            assertThat(TestNodes.info(node, "total_blocking_keys_on_nokey")).isEqualTo("1");
+
+            admin.call("CLIENT", "KILL", "ID", ofOne);
+            assertThat(TestNodes.info(node, "total_blocking_keys_on_nokey")).isEqualTo("0");
+        }
+    }
+
+    @Test
     void givenSkippedReply_whenItsCommandBlocks_thenOnlyThatReplyIsLeftOut() {
         try (var client = connect()) {
             client.send("CLIENT REPLY SKIP\r\nWAIT 1 100\r\nPING next\r\n");
