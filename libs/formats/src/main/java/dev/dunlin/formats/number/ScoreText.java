@@ -3,6 +3,9 @@ package dev.dunlin.formats.number;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /// Scores as Redis prints them since 7.2: the shortest text that identifies the double, so 0.1 is `0.1`. Redis 7.0 wrote all
@@ -32,6 +35,9 @@ public final class ScoreText {
 
     /// A number is written without an exponent if this takes at most this many additional zeros, or fewer decimals than this.
     private static final int ZEROS_MAX = 7;
+
+    private static final VarHandle WORDS =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private ScoreText() {}
 
@@ -188,13 +194,16 @@ public final class ScoreText {
     /// Writes the last `count` digits of a number that is not negative. {@return the index after them}
     public static int putDigits(long number, int count, byte[] target, int from) {
         long rest = number;
-        for (int end = from + count; end > from; end -= Long.BYTES) {
+        int end = from + count;
+        for (; end - from >= Long.BYTES; end -= Long.BYTES) {
             long text = Decimal.spread(rest % Decimal.GROUP) + Decimal.ZEROS;
+            WORDS.set(target, end - Long.BYTES, text);
             rest /= Decimal.GROUP;
-            for (int at = end - 1; at >= Math.max(from, end - Long.BYTES); at--) {
-                target[at] = (byte) (text >>> 56);
-                text <<= Byte.SIZE;
-            }
+        }
+        int first = (int) (rest % Decimal.GROUP);
+        while (end > from) {
+            target[--end] = (byte) ('0' + first % 10);
+            first /= 10;
         }
         return from + count;
     }
