@@ -128,6 +128,16 @@ public final class HashIndex {
         return bucketCount(root) == 0 ? 0 : bucketOf(root, hash);
     }
 
+    /// Loads the buckets of so many hashes into the CPU cache. The table must not be empty.
+    public void prefetch(int rootRef, long[] hashes, int count) {
+        long root = allocator.address(rootRef);
+        int sum = 0;
+        for (int i = 0; i < count; i++) {
+            sum += Memory.prefetch(bucketOf(root, hashes[i]));
+        }
+        loaded += sum;
+    }
+
     /// {@return the address of the bucket that continues a full one, or 0}
     public long overflow(long bucket) {
         int next = Memory.getInt(bucket + OVERFLOW_OFFSET);
@@ -195,7 +205,7 @@ public final class HashIndex {
             previous = last;
             last = allocator.address(next);
         }
-        int slot = lastUsedSlot(last);
+        int slot = used(last) - 1;
         put(locatedBucket, locatedSlot, Memory.getByte(last + slot), refAt(last, slot));
         Memory.putByte(last + slot, (byte) 0);
         if (previous != 0 && slot == 0) {
@@ -230,6 +240,15 @@ public final class HashIndex {
             while (bucketCount(root) < buckets) {
                 grow(root);
             }
+        }
+    }
+
+    /// Takes back the buckets that [#expect] has added for entries that did not come.
+    public void trim(int rootRef) {
+        long root = allocator.address(rootRef);
+        long buckets = Math.max(0, size(rootRef) - 1) * 10L / GROW_TENTHS + 1;
+        while (bucketCount(root) > buckets) {
+            shrink(root);
         }
     }
 
@@ -537,7 +556,7 @@ public final class HashIndex {
     private void place(long chain, long tag, int ref) {
         long bucket = chain;
         while (true) {
-            int slot = freeSlot(bucket);
+            int slot = used(bucket);
             if (slot < BUCKET_SLOTS) {
                 put(bucket, slot, (byte) tag, ref);
                 return;
@@ -550,24 +569,6 @@ public final class HashIndex {
             }
             bucket = allocator.address(overflow);
         }
-    }
-
-    /// {@return the first empty slot, or a number of at least [#BUCKET_SLOTS] when the bucket is full}
-    private static int freeSlot(long bucket) {
-        long empty = zeroBytes(Memory.getLong(bucket));
-        if (empty != 0) {
-            return Long.numberOfTrailingZeros(empty) >>> 3;
-        }
-        empty = zeroBytes(Memory.getInt(bucket + 8) | 0xFFFF_FFFF_0000_0000L);
-        return 8 + (Long.numberOfTrailingZeros(empty) >>> 3);
-    }
-
-    private static int lastUsedSlot(long bucket) {
-        int high = Memory.getInt(bucket + 8);
-        if (high != 0) {
-            return 8 + ((31 - Integer.numberOfLeadingZeros(high)) >>> 3);
-        }
-        return (63 - Long.numberOfLeadingZeros(Memory.getLong(bucket))) >>> 3;
     }
 
     private void grow(long root) {
@@ -684,38 +685,45 @@ public final class HashIndex {
     /// {@return how many entries the chain has}
     private int forEachInChain(long chain, IntConsumer visitor) {
         int count = 0;
-        long bucket = chain;
-        while (true) {
-            for (int slot = 0; slot < BUCKET_SLOTS; slot++) {
-                if (Memory.getByte(bucket + slot) != 0) {
-                    visitor.accept(refAt(bucket, slot));
-                    count++;
-                }
+        for (long bucket = chain; bucket != 0; bucket = overflow(bucket)) {
+            int used = used(bucket);
+            loadHeaders(bucket, used);
+            for (int slot = 0; slot < used; slot++) {
+                visitor.accept(refAt(bucket, slot));
             }
-            int overflow = Memory.getInt(bucket + OVERFLOW_OFFSET);
-            if (overflow == Allocator.NULL) {
-                return count;
-            }
-            bucket = allocator.address(overflow);
+            count += used;
         }
+        return count;
+    }
+
+    /// Prefetches the entries of a bucket into the CPU cache, so that the CPU waits once for all of them.
+    private void loadHeaders(long bucket, int used) {
+        int sum = 0;
+        // Always all slots, because the CPU would mispredict the end of a shorter loop.
+        for (int slot = 0; slot < BUCKET_SLOTS && used > 0; slot++) {
+            sum += Memory.prefetch(allocator.address(refAt(bucket, Math.min(slot, used - 1))));
+        }
+        loaded += sum;
+    }
+
+    /// {@return how many slots of a bucket are in use} They are the first ones.
+    private static int used(long bucket) {
+        return BUCKET_SLOTS - Long.bitCount(matches(bucket, 0));
     }
 
     private boolean locate(long chain, int ref, long hash) {
-        int tag = (byte) tagOf(hash);
-        long bucket = chain;
-        while (true) {
-            for (int slot = 0; slot < BUCKET_SLOTS; slot++) {
-                if (Memory.getByte(bucket + slot) == tag && refAt(bucket, slot) == ref) {
+        for (long bucket = chain; bucket != 0; bucket = overflow(bucket)) {
+            for (long matches = matches(bucket, tagOf(hash));
+                    matches != 0;
+                    matches &= matches - 1) {
+                int slot = lowestSlot(matches);
+                if (refAt(bucket, slot) == ref) {
                     locatedBucket = bucket;
                     locatedSlot = slot;
                     return true;
                 }
             }
-            int overflow = Memory.getInt(bucket + OVERFLOW_OFFSET);
-            if (overflow == Allocator.NULL) {
-                return false;
-            }
-            bucket = allocator.address(overflow);
         }
+        return false;
     }
 }
