@@ -88,6 +88,11 @@ public abstract class OrderedTree {
         return allocator;
     }
 
+    /// {@return -1 if a key is below another one, otherwise 0} That is the borrow of an unsigned subtraction.
+    public static long belowMask(long key, long other) {
+        return ((~key & other) | (~(key ^ other) & (key - other))) >> 63;
+    }
+
     /// {@return the root of a new, empty tree}
     public final int create() {
         int root = allocator.allocate(ROOT_BYTES);
@@ -148,25 +153,11 @@ public abstract class OrderedTree {
 
     /// {@return the position of the item with `index` items before it, or [#NONE]}
     public final long at(int rootRef, long index) {
-        long root = allocator.address(rootRef);
-        if (index < 0 || index >= Memory.getInt(root + SIZE_OFFSET)) {
+        if (index < 0 || index >= size(rootRef)) {
             return NONE;
         }
-        int left = (int) index;
-        int ref = Memory.getInt(root + NODE_OFFSET);
-        long node = allocator.address(ref);
-        while (TreeShape.level(node) > 0) {
-            int child = 0;
-            for (int items = inners.items(node, child);
-                    left >= items;
-                    items = inners.items(node, child)) {
-                left -= items;
-                child++;
-            }
-            ref = inners.child(node, child);
-            node = allocator.address(ref);
-        }
-        return position(ref, left);
+        descendTo(allocator.address(rootRef), (int) index);
+        return position(pathNode[0], pathIndex[0]);
     }
 
     /// {@return the position of the first item, or [#NONE] of an empty tree}
@@ -242,7 +233,18 @@ public abstract class OrderedTree {
         if (descend(rootRef, highKey, lowKey, Tie.COMPARE)) {
             return false;
         }
+        insertOnPath(allocator.address(rootRef), highKey, lowKey, payload);
+        return true;
+    }
+
+    /// Adds an item that comes after all others, without comparing it.
+    public final void append(int rootRef, long highKey, long lowKey, int payload) {
         long root = allocator.address(rootRef);
+        descendTo(root, size(rootRef));
+        insertOnPath(root, highKey, lowKey, payload);
+    }
+
+    private void insertOnPath(long root, long highKey, long lowKey, int payload) {
         if (pathNode[0] == Allocator.NULL) {
             int leaf = newNode(root, 0);
             TreeShape.previous(allocator.address(leaf), Allocator.NULL);
@@ -265,20 +267,19 @@ public abstract class OrderedTree {
                 leaf = allocator.address(right);
                 place(leaf, index, highKey, lowKey, payload);
                 attach(root, 0, right);
-                return true;
+                return;
             }
             place(leaf, index, highKey, lowKey, payload);
             if (index == 0) {
                 firstChanged(top, 0);
             }
             attach(root, 0, right);
-            return true;
+            return;
         }
         place(leaf, index, highKey, lowKey, payload);
         if (index == 0) {
             firstChanged(top, 0);
         }
-        return true;
     }
 
     /// Removes an item.
@@ -288,12 +289,26 @@ public abstract class OrderedTree {
         if (!descend(rootRef, highKey, lowKey, Tie.COMPARE)) {
             return false;
         }
-        long root = allocator.address(rootRef);
-        int top = top(root);
-        Memory.putInt(root + SIZE_OFFSET, Memory.getInt(root + SIZE_OFFSET) - 1);
-        addItems(top, -1);
-        removeAt(root, top, 0);
+        removeOnPath(allocator.address(rootRef), 1);
         return true;
+    }
+
+    /// Removes `items` items, which must exist, beginning with the one that has `index` items before it. None is compared.
+    public final void removeRange(int rootRef, int index, int items) {
+        long root = allocator.address(rootRef);
+        int run;
+        for (int left = items; left > 0; left -= run) {
+            descendTo(root, index);
+            run = Math.min(left, TreeShape.count(allocator.address(pathNode[0])) - pathIndex[0]);
+            removeOnPath(root, run);
+        }
+    }
+
+    private void removeOnPath(long root, int items) {
+        int top = top(root);
+        Memory.putInt(root + SIZE_OFFSET, Memory.getInt(root + SIZE_OFFSET) - items);
+        addItems(top, -items);
+        removeAt(root, top, 0, items);
     }
 
     /// Replaces the payload of an item. The new one must compare like the old one.
@@ -388,7 +403,7 @@ public abstract class OrderedTree {
         int level = TreeShape.level(node);
         while (level > 0) {
             // The last child that begins at or before the search key.
-            int child = Math.max(0, firstBehind(node) - 1);
+            int child = Math.max(0, search(inners, node, true) - 1);
             rank += inners.itemsBefore(node, child);
             pathNode[level] = ref;
             pathIndex[level] = child;
@@ -396,33 +411,58 @@ public abstract class OrderedTree {
             node = allocator.address(ref);
             level--;
         }
-        int index = firstNotBefore(node);
+        int index = search(leaves, node, false);
         rank += index;
         pathNode[0] = ref;
         pathIndex[0] = index;
         return index < TreeShape.count(node) && compare(leaves, node, index) == 0;
     }
 
-    private int firstBehind(long inner) {
-        int from = 0;
-        int to = TreeShape.count(inner);
-        while (from < to) {
-            int middle = (from + to) >>> 1;
-            if (compare(inners, inner, middle) <= 0) {
-                from = middle + 1;
+    /// Goes down to the place that has `index` items before it, which may be the end.
+    private void descendTo(long root, int index) {
+        int ref = Memory.getInt(root + NODE_OFFSET);
+        int before = index;
+        int items = Memory.getInt(root + SIZE_OFFSET);
+        for (int level = ref == Allocator.NULL ? 0 : top(root); level > 0; level--) {
+            long node = allocator.address(ref);
+            int child;
+            if (before < items / 2) {
+                for (child = 0; before >= inners.items(node, child); child++) {
+                    before -= inners.items(node, child);
+                }
             } else {
-                to = middle;
+                child = TreeShape.count(node) - 1;
+                for (before -= items - inners.items(node, child);
+                        before < 0;
+                        before += inners.items(node, child)) {
+                    child--;
+                }
             }
+            pathNode[level] = ref;
+            pathIndex[level] = child;
+            items = inners.items(node, child);
+            ref = inners.child(node, child);
         }
-        return from;
+        pathNode[0] = ref;
+        pathIndex[0] = before;
     }
 
-    private int firstNotBefore(long leaf) {
+    /// {@return how many items of a node come before the search key; one that is the same counts only if `behindSame`}
+    private int search(TreeShape shape, long node, boolean behindSame) {
         int from = 0;
-        int to = TreeShape.count(leaf);
+        int to = TreeShape.count(node);
+        if (tie != Tie.COMPARE_ONLY) {
+            from = shape.countBelow(node, high);
+            if (from == to || shape.high(node, from) != high) {
+                return from;
+            }
+            if (from + 1 < to && shape.high(node, from + 1) != high) {
+                to = from + 1;
+            }
+        }
         while (from < to) {
             int middle = (from + to) >>> 1;
-            if (compare(leaves, leaf, middle) < 0) {
+            if (compare(shape, node, middle) < (behindSame ? 1 : 0)) {
                 from = middle + 1;
             } else {
                 to = middle;
@@ -551,13 +591,13 @@ public abstract class OrderedTree {
 
     // Shrinking
 
-    /// Removes what the path points to at `level`, and makes sure that no node becomes too empty.
-    private void removeAt(long root, int top, int level) {
+    /// Removes `n` items or children from where the path points to at `level`, and makes sure that no node becomes too empty.
+    private void removeAt(long root, int top, int level, int n) {
         TreeShape shape = shape(level);
         long node = allocator.address(pathNode[level]);
         int index = pathIndex[level];
-        int count = TreeShape.count(node) - 1;
-        shape.move(node, index + 1, node, index, count - index);
+        int count = TreeShape.count(node) - n;
+        shape.move(node, index + n, node, index, count - index);
         TreeShape.count(node, count);
         if (level == top) {
             shrinkTop(root);
@@ -565,7 +605,7 @@ public abstract class OrderedTree {
         }
         if (count == 0) {
             free(root, pathNode[level]);
-            removeAt(root, top, level + 1);
+            removeAt(root, top, level + 1, 1);
             return;
         }
         if (index == 0) {
@@ -613,7 +653,7 @@ public abstract class OrderedTree {
             free(root, rightRef);
             describe(parent, leftIndex);
             pathIndex[above] = leftIndex + 1;
-            removeAt(root, top, above);
+            removeAt(root, top, above, 1);
             return;
         }
         int half = (ofLeft + ofRight) / 2;

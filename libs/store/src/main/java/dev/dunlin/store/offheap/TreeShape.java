@@ -104,6 +104,21 @@ final class TreeShape {
         return Memory.getLong(node + highKeys + 8L * i);
     }
 
+    /// {@return how many keys of a node, which must not be empty, have an upper half below `high`}
+    int countBelow(long node, long high) {
+        long keys = node + highKeys;
+        long below = 0;
+        // The steps do not depend on the comparisons, so there is no branch to mispredict.
+        for (long left = count(node); left > 1; left -= left >>> 1) {
+            long half = left >>> 1;
+            below +=
+                    half
+                            & OrderedTree.belowMask(
+                                    Memory.getLong(keys + 8 * (below + half - 1)), high);
+        }
+        return (int) (below - OrderedTree.belowMask(Memory.getLong(keys + 8 * below), high));
+    }
+
     /// {@return the lower half of the key; 0 when keys have none}
     long low(long node, int i) {
         return lowKeys == NONE ? 0 : Memory.getLong(node + lowKeys + 8L * i);

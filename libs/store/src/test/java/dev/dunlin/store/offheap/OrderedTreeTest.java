@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -156,6 +157,38 @@ class OrderedTreeTest {
 
         assertThat(tree.first(root)).isEqualTo(OrderedTree.NONE);
         assertThat(tree.last(root)).isEqualTo(OrderedTree.NONE);
+        drain(tree, root);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 100, 3000})
+    void givenAppendedItems_whenRangesAreRemoved_thenTheRestStaysInOrder(int rangeMax) {
+        var random = new SplittableRandom(rangeMax);
+        var tree = new NamedTree(allocator, false);
+        int root = tree.create();
+        var items = new ArrayList<Item>();
+        for (int i = 0; i < Math.min(12_000, 300 * rangeMax); i++) {
+            var item = new Item(i / 3, 0, "n" + i % 3);
+            items.add(item);
+            model.put(item, name(item.name()));
+            tree.append(root, item.high(), 0, model.get(item));
+        }
+        compareAll(tree, root);
+
+        for (int round = 0; !items.isEmpty(); round++) {
+            int count = 1 + random.nextInt(Math.min(rangeMax, items.size()));
+            int last = items.size() - count;
+            // Often at an end.
+            int index = Math.clamp(random.nextInt(-last / 4, last + last / 4 + 1), 0, last);
+            tree.removeRange(root, index, count);
+            List<Item> range = items.subList(index, index + count);
+            range.forEach(item -> allocator.free(Objects.requireNonNull(model.remove(item))));
+            range.clear();
+            if (round % 40 == 0 || count > 100) {
+                compareAll(tree, root);
+            }
+        }
+
         drain(tree, root);
     }
 

@@ -4,6 +4,7 @@ package dev.dunlin.store.value.collection;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.offheap.OrderedTree;
 import dev.dunlin.store.offheap.RefList;
 import dev.dunlin.store.offheap.ScoreTree;
 
@@ -92,8 +93,7 @@ final class ScoreSort {
                             Memory.getInt(item + Long.BYTES), Memory.getInt(other + Long.BYTES))
                     >> 31;
         }
-        // The borrow of an unsigned subtraction.
-        return ((~key & otherKey) | (~(key ^ otherKey) & (key - otherKey))) >> 63;
+        return OrderedTree.belowMask(key, otherKey);
     }
 
     int compareMembers(int element, int other) {
