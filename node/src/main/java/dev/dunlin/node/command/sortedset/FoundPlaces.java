@@ -3,6 +3,7 @@ package dev.dunlin.node.command.sortedset;
 
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.store.value.collection.SortedSetValue;
+import dev.dunlin.store.value.geo.GeoArea;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,14 +26,21 @@ final class FoundPlaces {
     private final List<Place> places = new ArrayList<>();
     private final HeapRoom room = new HeapRoom();
     private final GeoSearchRequest.Sort sort;
+    private final GeoArea area;
+    private final boolean needsDistance;
     private final boolean any;
     private final long wanted;
 
     /// The distance of the last wanted place, once others have been dropped. Comparisons with NaN are false.
     private double bound = Double.NaN;
 
-    FoundPlaces(GeoSearchRequest request) {
+    FoundPlaces(GeoSearchRequest request, GeoArea area) {
         this.sort = request.sort();
+        this.area = area;
+        this.needsDistance =
+                sort != GeoSearchRequest.Sort.NONE
+                        || request.withDistance()
+                        || request.storesDistance();
         this.any = request.any();
         this.wanted = request.count() > 0 ? request.count() : Long.MAX_VALUE;
     }
@@ -42,7 +50,14 @@ final class FoundPlaces {
         return any && places.size() >= wanted;
     }
 
-    void add(SortedSetValue element, double distance, double longitude, double latitude) {
+    /// Adds a place that lies in the area.
+    void add(SortedSetValue element, double longitude, double latitude) {
+        if (sort == GeoSearchRequest.Sort.ASCENDING
+                && bound >= 0
+                && area.isSurelyFarther(longitude, latitude, bound)) {
+            return;
+        }
+        double distance = needsDistance ? area.distance(longitude, latitude) : 0;
         // Of two places at the same distance, the one that was found first comes first.
         if (sort == GeoSearchRequest.Sort.DESCENDING ? distance <= bound : distance >= bound) {
             return;

@@ -96,8 +96,8 @@ final class GeoSearchCommands {
 
     private static List<Place> search(
             CommandContext ctx, SortedSetValue set, GeoSearchRequest request) {
-        var found = new FoundPlaces(request);
         GeoArea area = request.area();
+        var found = new FoundPlaces(request, area);
 
         area.forEachRange((from, to) -> {
             int first = set.rankOfScore((double) from, false);
@@ -125,9 +125,8 @@ final class GeoSearchCommands {
         long bits = (long) element.score();
         double longitude = Geohash.longitude(bits, Geohash.STEPS);
         double latitude = Geohash.latitude(bits, Geohash.STEPS);
-        double distance = area.distance(longitude, latitude);
-        if (distance != GeoArea.OUTSIDE) {
-            found.add(element, distance, longitude, latitude);
+        if (area.contains(longitude, latitude)) {
+            found.add(element, longitude, latitude);
         }
     }
 

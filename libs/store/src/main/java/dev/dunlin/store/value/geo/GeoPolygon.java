@@ -38,9 +38,19 @@ public final class GeoPolygon implements GeoArea {
         return longitudes.length;
     }
 
+    @Override
+    public double longitude() {
+        return centreLongitude;
+    }
+
+    @Override
+    public double latitude() {
+        return centreLatitude;
+    }
+
     /// A position is inside if an odd number of edges lies east of it.
     @Override
-    public double distance(double longitude, double latitude) {
+    public boolean contains(double longitude, double latitude) {
         int edges = 0;
         for (int to = 0; to < longitudes.length; to++) {
             int from = (to == 0 ? longitudes.length : to) - 1;
@@ -51,9 +61,7 @@ public final class GeoPolygon implements GeoArea {
                 }
             }
         }
-        return edges % 2 == 0
-                ? OUTSIDE
-                : Geohash.distance(centreLongitude, centreLatitude, longitude, latitude);
+        return edges % 2 != 0;
     }
 
     /// Uses the smallest boxes that are as large as the polygon's extent, so that the boxes of its four corners cover it.

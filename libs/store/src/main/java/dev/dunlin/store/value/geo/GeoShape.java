@@ -19,23 +19,14 @@ public record GeoShape(
     }
 
     @Override
-    public double distance(double otherLongitude, double otherLatitude) {
+    public boolean contains(double otherLongitude, double otherLatitude) {
         if (circle) {
-            if (Geohash.isSurelyFarther(
-                    longitude, latitude, otherLongitude, otherLatitude, widthMeters)) {
-                return OUTSIDE;
-            }
-            double distance = Geohash.distance(longitude, latitude, otherLongitude, otherLatitude);
-            return distance > widthMeters ? OUTSIDE : distance;
+            return Geohash.isWithin(
+                    longitude, latitude, otherLongitude, otherLatitude, widthMeters);
         }
-        if (Geohash.latitudeDistance(otherLatitude, latitude) > heightMeters / 2
-                || Geohash.isSurelyFarther(
-                        otherLongitude, otherLatitude, longitude, otherLatitude, widthMeters / 2)
-                || Geohash.distance(otherLongitude, otherLatitude, longitude, otherLatitude)
-                        > widthMeters / 2) {
-            return OUTSIDE;
-        }
-        return Geohash.distance(longitude, latitude, otherLongitude, otherLatitude);
+        return Geohash.latitudeDistance(otherLatitude, latitude) <= heightMeters / 2
+                && Geohash.isWithin(
+                        otherLongitude, otherLatitude, longitude, otherLatitude, widthMeters / 2);
     }
 
     @Override

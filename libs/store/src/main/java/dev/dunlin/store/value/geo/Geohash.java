@@ -80,7 +80,9 @@ public final class Geohash {
     }
 
     private static double edge(long cell, int steps, double max) {
-        return -max + (cell * 1.0 / (1L << steps)) * (max - -max);
+        // 2 to the power of -steps, because a division takes longer.
+        double part = Double.longBitsToDouble((long) (Double.MAX_EXPONENT - steps) << 52);
+        return -max + (cell * part) * (max - -max);
     }
 
     /// {@return the neighbour of a box: to the east for 1, to the west for -1, the box itself for 0}
@@ -117,6 +119,38 @@ public final class Geohash {
         double u = Trigonometry.sin((to - from) / 2);
         double a = u * u + Trigonometry.cos(from) * Trigonometry.cos(to) * v * v;
         return 2.0 * EARTH_RADIUS_METERS * Trigonometry.asin(Math.sqrt(a));
+    }
+
+    /// {@return whether [#distance] is at most `meters`} It is calculated only if that is close.
+    static boolean isWithin(
+            double longitude,
+            double latitude,
+            double otherLongitude,
+            double otherLatitude,
+            double meters) {
+        return !isSurelyFarther(longitude, latitude, otherLongitude, otherLatitude, meters)
+                && (isSurelyNearer(longitude, latitude, otherLongitude, otherLatitude, meters)
+                        || !(distance(longitude, latitude, otherLongitude, otherLatitude)
+                                > meters));
+    }
+
+    /// The opposite of [#isSurelyFarther], with upper bounds.
+    private static boolean isSurelyNearer(
+            double longitude,
+            double latitude,
+            double otherLongitude,
+            double otherLatitude,
+            double meters) {
+        double u = (radians(otherLatitude) - radians(latitude)) / 2;
+        double v = (radians(otherLongitude) - radians(longitude)) / 2;
+        double sineMin = sinMin(meters * (1 / (2 * EARTH_RADIUS_METERS * ROUNDING_MARGIN)));
+        return (u * u + v * cosMax(latitude) * (v * cosMax(otherLatitude))) * ROUNDING_MARGIN
+                < sineMin * sineMin;
+    }
+
+    private static double cosMax(double degrees) {
+        double square = radians(degrees) * radians(degrees);
+        return 1 + square * (-1.0 / 2 + square * (1.0 / 24));
     }
 
     /// A quick test that spares most positions outside an area the work of [#distance]. It uses lower bounds of the sines and the
