@@ -75,7 +75,7 @@ public final class FieldExpiry {
             return ref;
         }
         HashValue hash = seen(ctx, args, argument, ref);
-        return hash == null || hash.shownCount() == 0 ? CommandContext.MISSING : hash.ref();
+        return hash == null || hash.shownCount(1) == 0 ? CommandContext.MISSING : hash.ref();
     }
 
     private static boolean isDue(CommandContext ctx, int ref, long unixMs) {

@@ -22,7 +22,12 @@ final class FieldChanges {
     private final CommandContext ctx;
     private final Args args;
     private final HashValue hash;
+    private int changes;
+    private String event = "";
+
+    /// The names of the fields, if the command is logged.
     private final List<byte[]> timed = new ArrayList<>();
+
     private final List<byte[]> persistent = new ArrayList<>();
     private final List<byte[]> deleted = new ArrayList<>();
 
@@ -43,23 +48,28 @@ final class FieldChanges {
         // A replica may receive an expiry time far in the past, and waits for its primary to delete
         // the field. The time must not be stored as 0, which means no expiry.
         hash.expire(args.address(field), args.bytes(field), Math.max(1, atMs));
-        note(timed, field);
+        note("hexpire", timed, field);
         return false;
     }
 
     void persist(int field) {
         hash.expire(args.address(field), args.bytes(field), HashValue.NO_TIME);
-        note(persistent, field);
+        note("hpersist", persistent, field);
     }
 
     void delete(int field) {
         if (hash.remove(args.address(field), args.bytes(field))) {
-            note(deleted, field);
+            note("hdel", deleted, field);
         }
     }
 
-    private void note(List<byte[]> changed, int field) {
-        changed.add(args.copy(field));
+    /// @param change is the same for all fields of a command
+    private void note(String change, List<byte[]> changed, int field) {
+        event = change;
+        changes++;
+        if (ctx.effects().listening()) {
+            changed.add(args.copy(field));
+        }
         ctx.listeners().subkey(args, field);
     }
 
@@ -67,11 +77,11 @@ final class FieldChanges {
     ///
     /// @param atMs the expiry time that was set
     void end(long atMs) {
-        int changes = timed.size() + persistent.size() + deleted.size();
+
         if (changes == 0) {
             return;
         }
-        ctx.event(!deleted.isEmpty() ? "hdel" : timed.isEmpty() ? "hpersist" : "hexpire");
+        ctx.event(event);
         if (hash.count() == 0) {
             ctx.delete(args, 1, hash.ref(), changes);
         } else {

@@ -18,6 +18,7 @@ import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.support.ElementScan;
+import dev.dunlin.node.command.support.PickedPlaces;
 import dev.dunlin.node.command.support.ScanOptions;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
@@ -72,11 +73,13 @@ public final class HashCommands {
         }
         HashValue hash = Hashes.writeOrCreate(ctx, args, 1);
         int created = 0;
+        hash.beginAdding(args.count() / 2 - 1);
         for (int i = 2; i < args.count(); i += 2) {
             if (put(ctx, hash, args, i)) {
                 created++;
             }
         }
+        hash.endAdding();
         ctx.changed(args, 1, args.count() / 2 - 1);
         return created;
     }
@@ -260,19 +263,33 @@ public final class HashCommands {
             return;
         }
         ScanOptions options = ScanOptions.parse(args, 3, false);
-        ElementScan<HashValue> walk = (from, each) -> hash.scan(from, each::accept);
-        walk.replyPairs(
-                cursor,
-                options.onlyNames() ? 1 : 2,
-                options,
-                pair -> options.acceptsName(pair.fieldAddress(), pair.fieldBytes()),
+        long replies = options.onlyNames() ? 1 : 2;
+        HashValue.PairVisitor writer =
                 pair -> {
-                    if (options.onlyNames()) {
-                        reply.bulk(pair.fieldAddress(), pair.fieldBytes());
-                    } else {
-                        replyPair(pair, reply);
+                    reply.bulk(pair.fieldAddress(), pair.fieldBytes());
+                    if (!options.onlyNames()) {
+                        reply.bulk(pair.valueAddress(), pair.valueBytes());
                     }
-                },
-                reply);
+                };
+        if (hash.isPacked() && options.pattern() == null) {
+            PickedPlaces.replyScanHeader(0, replies * hash.shownCount(), reply);
+            hash.forEach(writer);
+            return;
+        }
+        var picked = new PickedPlaces();
+        ElementScan<HashValue> walk = (from, each) -> hash.scan(from, each::accept);
+        long next =
+                walk.visit(
+                        cursor,
+                        options.count(),
+                        pair -> {
+                            if (options.acceptsName(pair.fieldAddress(), pair.fieldBytes())) {
+                                picked.add(pair.place());
+                            }
+                        });
+        PickedPlaces.replyScanHeader(next, replies * picked.count(), reply);
+        for (int i = 0; i < picked.count(); i++) {
+            writer.visit(hash.show(picked.get(i)));
+        }
     }
 }

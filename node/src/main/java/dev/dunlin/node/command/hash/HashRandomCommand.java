@@ -36,7 +36,8 @@ final class HashRandomCommand {
             throw new CommandException(RespError.VALUE_OUT_OF_RANGE);
         }
         HashValue hash = Hashes.read(ctx, args, 1);
-        int shown = hash == null ? 0 : hash.shownCount();
+        int shown =
+                hash == null ? 0 : hash.shownCount(Math.clamp(count, 0, Integer.MAX_VALUE) + 1L);
         if (hash == null || count == 0 || shown == 0) {
             reply.array(0);
         } else if (count < 0) {

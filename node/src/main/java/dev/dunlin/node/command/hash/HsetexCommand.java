@@ -76,7 +76,8 @@ final class HsetexCommand {
             long value = args.address(i + 1);
             int valueBytes = args.bytes(i + 1);
             ctx.listeners().subkey(args, i);
-            if (options.keepsOrPersists) {
+            // A time that is about to be replaced need not be removed first.
+            if (options.keepsOrPersists || options.timed) {
                 hash.putKeepingTime(field, bytes, value, valueBytes);
             } else {
                 hash.put(field, bytes, value, valueBytes);

@@ -2,6 +2,7 @@
 package dev.dunlin.node.command.set;
 
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.support.PickedPlaces;
 import dev.dunlin.store.value.collection.SetMember;
 import dev.dunlin.store.value.collection.SetValue;
 import dev.dunlin.store.value.encoding.PackIndex;
@@ -39,6 +40,20 @@ final class OtherSets {
             }
         }
         return false;
+    }
+
+    /// {@return the members of the first set that none of the others has}
+    ///
+    /// @param first is opened for that set
+    PickedPlaces pickLacking(SetValue first) {
+        var picked = new PickedPlaces();
+        first.open(refs[0])
+                .forEach(member -> {
+                    if (!anyContains(member)) {
+                        picked.add(member.place());
+                    }
+                });
+        return picked;
     }
 
     private boolean contains(int set, SetMember member) {

@@ -3,56 +3,22 @@ package dev.dunlin.node.command.set;
 
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
-import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.command.support.PickedPlaces;
 import dev.dunlin.node.command.support.WorkLimit;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.store.keyspace.Database;
 import dev.dunlin.store.keyspace.ValueKind;
-import dev.dunlin.store.value.collection.SetMember;
+import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.value.collection.SetValue;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
 
 /// What intersections, unions and differences have in common: where their sets come from, and where the results go.
 ///
 /// Thread: the node's loop.
 final class SetAlgebra {
     private SetAlgebra() {}
-
-    /// Members picked from one set for a reply. They are collected first, because their number comes first in the reply.
-    static final class Picked {
-        private final SetValue set;
-        private int[] places = new int[16];
-        private int count;
-
-        /// @param set a flyweight that nothing else may use until the reply is written
-        Picked(SetValue set) {
-            this.set = set;
-        }
-
-        void add(SetMember member) {
-            if (count == places.length) {
-                HeapRoom.require(2L * count * Integer.BYTES);
-                places = Arrays.copyOf(places, count * 2);
-            }
-            places[count++] = member.place();
-        }
-
-        int count() {
-            return count;
-        }
-
-        void reply(ReplyWriter reply) {
-            reply.set(count);
-            replyMembers(reply);
-        }
-
-        /// Writes the members after a header that the caller has written.
-        void replyMembers(ReplyWriter reply) {
-            for (int i = 0; i < count; i++) {
-                SetCommands.reply(set.show(places[i]), reply);
-            }
-        }
-    }
 
     /// {@return the entries of the sets that the arguments name, [CommandContext#MISSING] for each key that does not exist}
     ///
@@ -73,10 +39,25 @@ final class SetAlgebra {
 
     /// {@return the sets that exist, each once, in the order in which they were named}
     static int[] distinct(int[] refs) {
-        return Arrays.stream(refs)
-                .filter(ref -> ref != CommandContext.MISSING)
-                .distinct()
-                .toArray();
+        Set<Integer> seen = new HashSet<>();
+        int[] distinct = new int[refs.length];
+        for (int ref : refs) {
+            if (ref != CommandContext.MISSING && seen.add(ref)) {
+                distinct[seen.size() - 1] = ref;
+            }
+        }
+        return Arrays.copyOf(distinct, seen.size());
+    }
+
+    /// {@return whether all sets that exist are intsets} These are in order, so they can be merged.
+    static boolean areIntsets(CommandContext ctx, int[] refs) {
+        for (int ref : refs) {
+            if (ref != CommandContext.MISSING
+                    && Entry.kind(ctx.entry(ref)) != ValueKind.SET_INTSET) {
+                return false;
+            }
+        }
+        return true;
     }
 
     static boolean anyMissing(int[] refs) {
@@ -104,15 +85,39 @@ final class SetAlgebra {
         }
     }
 
+    /// Replies with members that were picked from a set.
+    static void reply(SetValue set, PickedPlaces picked, ReplyWriter reply) {
+        reply.set(picked.count());
+        replyMembers(set, picked, reply);
+    }
+
+    /// Same, after a header that the caller has written.
+    static void replyMembers(SetValue set, PickedPlaces picked, ReplyWriter reply) {
+        for (int i = 0; i < picked.count(); i++) {
+            SetCommands.reply(set.show(picked.get(i)), reply);
+        }
+    }
+
     /// Completes a command whose result is a draft: replies with its members and discards it.
     static void reply(SetValue draft, ReplyWriter reply) {
-        SetCommands.replyAll(draft, reply);
+        try {
+            SetCommands.replyAll(draft, reply);
+        } finally {
+            draft.discard();
+        }
+    }
+
+    /// Completes a command whose result is a draft: replies with its size, up to a limit, and discards it.
+    static void replyCount(SetValue draft, long limit, ReplyWriter reply) {
+        long count = Math.min(draft.count(), limit);
         draft.discard();
+        reply.integer(count);
     }
 
     /// Completes a command whose result is a draft: stores it under the key in the first argument, in place of any old
     /// value, and replies with its size.
     static void store(CommandContext ctx, Args args, SetValue draft, ReplyWriter reply) {
+        draft.endAdding();
         int count = draft.count();
         if (count == 0) {
             draft.discard();

@@ -14,6 +14,7 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.support.ElementScan;
+import dev.dunlin.node.command.support.PickedPlaces;
 import dev.dunlin.node.command.support.ScanOptions;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.store.keyspace.ValueKind;
@@ -64,15 +65,15 @@ public final class SetCommands {
         SetValue set = Sets.write(ctx, args, 1);
         if (set == null) {
             set = Sets.create(ctx, args, 1, Sets.member(ctx, args, 2), members);
-        } else {
-            set.expect(members);
         }
+        set.expect(members);
         int added = 0;
         for (int i = 2; i < args.count(); i++) {
             if (set.add(Sets.member(ctx, args, i))) {
                 added++;
             }
         }
+        set.endAdding();
         if (added > 0) {
             ctx.changed(args, 1, added);
         }
@@ -183,7 +184,12 @@ public final class SetCommands {
             return;
         }
         ScanOptions options = ScanOptions.parse(args, 3, false);
-        var picked = new SetAlgebra.Picked(set);
+        if (set.kind() != ValueKind.SET_TABLE && options.pattern() == null) {
+            PickedPlaces.replyScanHeader(0, set.count(), reply);
+            set.forEach(member -> reply(member, reply));
+            return;
+        }
+        var picked = new PickedPlaces();
         ElementScan<SetMember> walk = (from, each) -> set.scan(from, each::accept);
         long next =
                 walk.visit(
@@ -191,12 +197,10 @@ public final class SetCommands {
                         options.count(),
                         member -> {
                             if (options.acceptsName(member.address(), member.bytes())) {
-                                picked.add(member);
+                                picked.add(member.place());
                             }
                         });
-        reply.array(2);
-        reply.bulk(Long.toUnsignedString(next));
-        reply.array(picked.count());
-        picked.replyMembers(reply);
+        PickedPlaces.replyScanHeader(next, picked.count(), reply);
+        SetAlgebra.replyMembers(set, picked, reply);
     }
 }

@@ -10,7 +10,7 @@ import dev.dunlin.store.value.collection.SetValue;
 /// SDIFF, SDIFFSTORE and SDIFFCARD: the members of the first set that are in none of the others.
 ///
 /// There are two ways, and as in Redis the cheaper one is used. The first looks up each member of the first set in the others
-/// until one has it. It is good if the first set is small, or shares many members with the others. The second copies the first
+/// until one has it. It is good if the first set is small, or shares many members with the others; intsets are merged instead. The second copies the first
 /// set and removes the members of the others from the copy. It is good if the others are small.
 ///
 /// Thread: handlers run on the node's loop and never block.
@@ -23,17 +23,14 @@ final class SetDifferenceCommands {
             reply.set(0);
             return;
         }
+        if (mayMerge(ctx, refs)) {
+            SetAlgebra.reply(merge(ctx, refs, Long.MAX_VALUE), reply);
+            return;
+        }
         SetValue first = ctx.values().sets();
         if (isLookingCheaper(ctx, refs)) {
             SetAlgebra.sortBySize(ctx, refs, 1, false);
-            var others = new OtherSets(ctx, refs);
-            var picked = new SetAlgebra.Picked(first.open(refs[0]));
-            first.forEach(member -> {
-                if (!others.anyContains(member)) {
-                    picked.add(member);
-                }
-            });
-            picked.reply(reply);
+            SetAlgebra.reply(first, new OtherSets(ctx, refs).pickLacking(first), reply);
             return;
         }
         boolean integers = first.open(refs[0]).kind() == ValueKind.SET_INTSET;
@@ -51,8 +48,15 @@ final class SetDifferenceCommands {
             SetAlgebra.storeNothing(ctx, args, reply);
             return;
         }
+        if (mayMerge(ctx, refs)) {
+            SetValue merged = merge(ctx, refs, Long.MAX_VALUE);
+            merged.compactIntegers();
+            SetAlgebra.store(ctx, args, merged, reply);
+            return;
+        }
         SetValue first = ctx.values().sets();
         SetValue result = ctx.values().setDrafts().draft(ValueKind.SET_INTSET);
+        result.beginAdding(first.open(refs[0]).count());
         if (isLookingCheaper(ctx, refs)) {
             SetAlgebra.sortBySize(ctx, refs, 1, false);
             var others = new OtherSets(ctx, refs);
@@ -76,6 +80,10 @@ final class SetDifferenceCommands {
             return;
         }
         int[] refs = SetAlgebra.distinct(named);
+        if (mayMerge(ctx, refs)) {
+            SetAlgebra.replyCount(merge(ctx, refs, request.limit()), request.limit(), reply);
+            return;
+        }
         SetValue first = ctx.values().sets();
         if (isLookingCheaper(ctx, refs)) {
             SetAlgebra.sortBySize(ctx, refs, 1, false);
@@ -86,9 +94,15 @@ final class SetDifferenceCommands {
         }
         SetValue result = ctx.values().setDrafts().draft(ValueKind.SET_TABLE);
         takeOut(first, refs, result);
-        long count = Math.min(result.count(), request.limit());
-        result.discard();
-        reply.integer(count);
+        SetAlgebra.replyCount(result, request.limit(), reply);
+    }
+
+    private static boolean mayMerge(CommandContext ctx, int[] refs) {
+        return SetAlgebra.areIntsets(ctx, refs) && isLookingCheaper(ctx, refs);
+    }
+
+    private static SetValue merge(CommandContext ctx, int[] refs, long countMax) {
+        return ctx.values().setDrafts().draftOfIntsets(refs, false, countMax);
     }
 
     /// {@return whether the result must be empty: the first set does not exist, or is also one of the others}

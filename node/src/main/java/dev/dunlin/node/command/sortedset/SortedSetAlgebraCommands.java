@@ -131,7 +131,8 @@ final class SortedSetAlgebraCommands {
 
     private static boolean isInAll(CommandContext ctx, List<Input> inputs, long member, int bytes) {
         for (int i = 1; i < inputs.size(); i++) {
-            if (!contains(ctx, inputs.get(i), member, bytes)) {
+            Input input = inputs.get(i);
+            if (input.ref != inputs.getFirst().ref && !contains(ctx, input, member, bytes)) {
                 return false;
             }
         }
@@ -339,7 +340,10 @@ final class SortedSetAlgebraCommands {
 
     private static void unite(CommandContext ctx, Request request, SortedSetBuilder result) {
         List<Input> inputs = bySize(request.inputs);
-        result.beginSearchable(inputs.getLast().count);
+        // The two largest inputs; further ones often add little.
+        result.beginSearchable(
+                (long) inputs.getLast().count
+                        + (inputs.size() > 1 ? inputs.get(inputs.size() - 2).count : 0));
         for (Input input : inputs) {
             forEach(
                     ctx,

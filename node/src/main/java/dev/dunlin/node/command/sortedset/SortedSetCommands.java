@@ -16,6 +16,7 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.support.ElementScan;
+import dev.dunlin.node.command.support.PickedPlaces;
 import dev.dunlin.node.command.support.ScanOptions;
 import dev.dunlin.node.resp.DoubleText;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -166,19 +167,35 @@ public final class SortedSetCommands {
             return;
         }
         ScanOptions options = ScanOptions.parse(args, 3, false);
-        ElementScan<SortedSetValue> walk = (from, each) -> set.scan(from, each::accept);
-        walk.replyPairs(
-                cursor,
-                options.onlyNames() ? 1 : 2,
-                options,
-                element -> options.acceptsName(element.memberAddress(), element.memberBytes()),
+        long replies = options.onlyNames() ? 1 : 2;
+        SortedSetValue.ElementVisitor writer =
                 element -> {
                     reply.bulk(element.memberAddress(), element.memberBytes());
                     if (!options.onlyNames()) {
                         replyScanned(element, reply);
                     }
-                },
-                reply);
+                };
+        if (set.isPacked() && options.pattern() == null) {
+            PickedPlaces.replyScanHeader(0, replies * set.count(), reply);
+            set.forEach(writer);
+            return;
+        }
+        var picked = new PickedPlaces();
+        ElementScan<SortedSetValue> walk = (from, each) -> set.scan(from, each::accept);
+        long next =
+                walk.visit(
+                        cursor,
+                        options.count(),
+                        element -> {
+                            if (options.acceptsName(
+                                    element.memberAddress(), element.memberBytes())) {
+                                picked.add(element.place());
+                            }
+                        });
+        PickedPlaces.replyScanHeader(next, replies * picked.count(), reply);
+        for (int i = 0; i < picked.count(); i++) {
+            writer.visit(set.show(picked.get(i)));
+        }
     }
 
     /// Writes a score as ZSCAN shows it, which is as text in RESP3 too: as stored in a listpack for a small set, with seventeen digits for a large one. Redis

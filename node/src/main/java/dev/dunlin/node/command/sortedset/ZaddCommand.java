@@ -53,10 +53,10 @@ final class ZaddCommand {
             first++;
         }
         check(args, options, first);
-        for (int i = first; i < args.count(); i += 2) {
-            if (Double.isNaN(score(args, i))) {
-                throw new CommandException(RespError.NOT_A_FLOAT);
-            }
+        double firstScore = score(args, first);
+        CommandException.check(!Double.isNaN(firstScore), RespError.NOT_A_FLOAT);
+        for (int i = first + 2; i < args.count(); i += 2) {
+            CommandException.check(!Double.isNaN(score(args, i)), RespError.NOT_A_FLOAT);
         }
         SortedSetValue set = SortedSets.write(ctx, args, 1);
         boolean increments = (options & INCREMENT) != 0;
@@ -69,9 +69,9 @@ final class ZaddCommand {
             return;
         }
         if (increments) {
-            increment(ctx, args, set, first, options, reply);
+            increment(ctx, args, set, first, firstScore, options, reply);
         } else {
-            addAll(ctx, args, set, first, options, reply);
+            addAll(ctx, args, set, first, firstScore, options, reply);
         }
     }
 
@@ -149,16 +149,19 @@ final class ZaddCommand {
             Args args,
             @Nullable SortedSetValue there,
             int first,
+            double firstScore,
             int options,
             ReplyWriter reply) {
         SortedSetValue set = there != null ? there : SortedSets.create(ctx, args, 1);
         int added = 0;
         int updated = 0;
+        set.beginAdding((args.count() - first) / 2);
         for (int i = first; i < args.count(); i += 2) {
-            int outcome = put(set, args, i + 1, score(args, i), options);
+            int outcome = put(set, args, i + 1, i == first ? firstScore : score(args, i), options);
             added += outcome == ADDED ? 1 : 0;
             updated += outcome == UPDATED ? 1 : 0;
         }
+        set.endAdding();
         if (added + updated > 0) {
             ctx.changed(args, 1, added + updated);
         }
@@ -170,9 +173,10 @@ final class ZaddCommand {
             Args args,
             @Nullable SortedSetValue there,
             int first,
+            double firstScore,
             int options,
             ReplyWriter reply) {
-        double sum = score(args, first);
+        double sum = firstScore;
         if (there != null
                 && (options & NX) == 0
                 && there.find(args.address(first + 1), args.bytes(first + 1))) {

@@ -8,9 +8,10 @@ import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.offheap.HashIndex;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 
 /// The tables inside large values: what hashes and sets have in common.
@@ -29,7 +30,7 @@ public final class ElementTables {
     static final int ROOT_BYTES = Integer.BYTES;
 
     /// Drawing one random element takes as long as walking past this many.
-    private static final int DRAW_COST = 100;
+    static final int DRAW_COST = 100;
 
     /// A table gets buckets in advance for at most so many elements. A count in a file may be wrong, and clearing buckets takes time.
     private static final int EXPECTED_MAX = 1 << 18;
@@ -47,10 +48,15 @@ public final class ElementTables {
     /// {@return a new table with the buckets that it would have after growing to so many elements, so that none has to be split}
     int create(long elements) {
         int root = index.create();
+        expect(root, elements);
+        return root;
+    }
+
+    /// Same as [#create], for an empty table that exists.
+    void expect(int root, long elements) {
         if (elements > 0) {
             index.expect(root, Math.min(elements, EXPECTED_MAX) - 1);
         }
-        return root;
     }
 
     /// {@return the table that is the value of an entry}
@@ -141,24 +147,37 @@ public final class ElementTables {
     ///
     /// @param wanted not more than there are
     public void forEachRandom(int root, int wanted, RandomGenerator random, IntConsumer to) {
-        int size = index.size(root);
-        if (wanted < size / DRAW_COST && RandomSample.mayDraw(wanted)) {
-            Set<Integer> seen = new HashSet<>();
-            while (seen.size() < wanted) {
-                int element = index.random(root, random);
-                if (seen.add(element)) {
-                    to.accept(element);
-                }
-            }
-            return;
+        if (!draw(root, wanted, random, _ -> true, to)) {
+            var sample = new RandomSample(index.size(root), wanted, random);
+            index.forEach(
+                    root,
+                    element -> {
+                        if (sample.takesNext()) {
+                            to.accept(element);
+                        }
+                    });
         }
-        var sample = new RandomSample(size, wanted, random);
-        index.forEach(
-                root,
-                element -> {
-                    if (sample.takesNext()) {
-                        to.accept(element);
-                    }
-                });
+    }
+
+    /// Visits `wanted` different random elements that pass a test, unless drawing them takes longer than a walk through the table.
+    ///
+    /// @return false if it does; none has been visited then
+    boolean draw(int root, int wanted, RandomGenerator random, IntPredicate test, IntConsumer to) {
+        int draws = index.size(root) / DRAW_COST;
+        if (wanted >= draws || !RandomSample.mayDraw(wanted)) {
+            return false;
+        }
+        Set<Integer> drawn = LinkedHashSet.newLinkedHashSet(wanted);
+        for (int left = 2 * draws; drawn.size() < wanted; left--) {
+            if (left == 0) {
+                return false;
+            }
+            int element = index.random(root, random);
+            if (test.test(element)) {
+                drawn.add(element);
+            }
+        }
+        drawn.forEach(to::accept);
+        return true;
     }
 }

@@ -16,7 +16,7 @@ import dev.dunlin.store.value.encoding.Pack;
 /// Field TTLs of hashes: where the expiry times are stored, and how the earliest one is found.
 ///
 /// A small hash has a third element for each pair. Finding the earliest expiry time means reading
-/// all of them, just as finding a field does. A large hash stores the expiry time in the element,
+/// all of them, so that is done only when the earliest one has gone. A large hash stores the expiry time in the element,
 /// which has the form of an [Entry]. Its [ExpiryHeap] returns the earliest one in constant time, so
 /// that expired fields are found without going through the others.
 ///
@@ -156,7 +156,9 @@ final class FieldTtls {
     }
 
     /// {@return when the first field of a hash expires, or [TimedHash#NEVER]}
-    long dueMs(long entry) {
+    ///
+    /// @param earliestMs no field expires before this
+    long dueMs(long entry, long earliestMs) {
         if (Entry.kind(entry) == ValueKind.HASH_TABLE_TIMED) {
             int first = heaps.first(TimedHash.heap(entry));
             return first == Allocator.NULL
@@ -166,7 +168,7 @@ final class FieldTtls {
         long pack = Entry.value(entry) + TimedHash.SMALL_HEADER_BYTES;
         long due = TimedHash.NEVER;
         int at = Pack.first(pack);
-        while (!Pack.isEnd(pack, at)) {
+        while (!Pack.isEnd(pack, at) && due != earliestMs) {
             int time = Pack.next(pack, Pack.next(pack, at));
             long timeMs = Pack.integer(pack, time);
             if (timeMs != HashValue.NO_TIME) {

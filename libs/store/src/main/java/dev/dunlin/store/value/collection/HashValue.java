@@ -14,6 +14,7 @@ import dev.dunlin.store.offheap.HashIndex;
 import dev.dunlin.store.offheap.NativeCopy;
 import dev.dunlin.store.value.encoding.ListpackElement;
 import dev.dunlin.store.value.encoding.Pack;
+import dev.dunlin.store.value.encoding.PackIndex;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.random.RandomGenerator;
@@ -44,7 +45,7 @@ public final class HashValue extends OpenValue<HashValue> {
     private static final int DIGITS_BYTES = 24;
     private static final long SEES_ALL = Long.MIN_VALUE;
 
-    /// How often [#random] draws again when it hits a hidden field, before it counts the visible ones and chooses among them.
+    /// How often [#random] draws again at least when it hits a hidden field, before it counts the visible ones and chooses among them.
     private static final int RANDOM_TRIES = 100;
 
     /// Receives the pairs of a hash one after the other.
@@ -57,6 +58,7 @@ public final class HashValue extends OpenValue<HashValue> {
     private final HashIndex index;
     private final ElementTables tables;
     private final FieldTtls times;
+    private final PackIndex packIndex = new PackIndex();
     private final ListpackElement fieldElement = new ListpackElement();
     private final ListpackElement valueElement = new ListpackElement();
 
@@ -113,7 +115,18 @@ public final class HashValue extends OpenValue<HashValue> {
 
     @Override
     protected void opened() {
+        packIndex.reset();
+
         seenAtMs = SEES_ALL;
+    }
+
+    @Override
+    protected void trim(boolean presizedTable) {
+        if (isPacked()) {
+            trimPacked(headerBytes() + Pack.bytes(pack()));
+        } else if (presizedTable) {
+            index.trim(root());
+        }
     }
 
     /// Hides the fields that have expired, until the next hash is opened.
@@ -157,11 +170,24 @@ public final class HashValue extends OpenValue<HashValue> {
 
     /// {@return how many fields are visible; walks through all of them when some are hidden}
     public int shownCount() {
+        return shownCount(Long.MAX_VALUE);
+    }
+
+    /// {@return the same as [#shownCount()] if that is less than `enough`; otherwise at least `enough`}
+    public int shownCount(long enough) {
         if (!hidesSome()) {
             return count();
         }
         var shown = new int[1];
-        forEach(pair -> shown[0]++);
+        PairVisitor counter = _ -> shown[0]++;
+        if (enough >= count()) {
+            forEach(counter);
+        } else {
+            long cursor = 0;
+            do {
+                cursor = scan(cursor, counter);
+            } while (cursor != 0 && shown[0] < enough);
+        }
         return shown[0];
     }
 
@@ -205,6 +231,11 @@ public final class HashValue extends OpenValue<HashValue> {
         return timeMs;
     }
 
+    /// {@return where the pair is that a visitor gets}
+    public int place() {
+        return place;
+    }
+
     // Reading
 
     /// Looks for a field and shows it.
@@ -213,7 +244,7 @@ public final class HashValue extends OpenValue<HashValue> {
     public boolean find(long field, int bytes) {
         if (isPacked()) {
             long pack = pack();
-            int at = Pack.find(pack, fieldElement.ofMemory(field, bytes), group());
+            int at = findPacked(field, bytes);
             if (at == Pack.NOT_FOUND) {
                 return false;
             }
@@ -230,6 +261,10 @@ public final class HashValue extends OpenValue<HashValue> {
         }
         showEntry(pair);
         return !isHidden(timeMs);
+    }
+
+    private int findPacked(long field, int bytes) {
+        return packIndex.findInPack(pack(), fieldElement.ofMemory(field, bytes), group());
     }
 
     /// Shows all pairs, one after the other; the visitor must not change the hash.
@@ -267,10 +302,14 @@ public final class HashValue extends OpenValue<HashValue> {
     ///
     /// @return false when all fields have expired
     public boolean random(RandomGenerator random) {
-        for (int i = 0; i < RANDOM_TRIES; i++) {
+        int tries =
+                isPacked()
+                        ? RANDOM_TRIES
+                        : Math.max(RANDOM_TRIES, count() / ElementTables.DRAW_COST);
+        for (int i = 0; i < tries; i++) {
             if (isPacked()) {
                 long pack = pack();
-                int at = Pack.at(pack, group() * random.nextInt(count()));
+                int at = packIndex.placeInPack(pack, group() * random.nextInt(count()));
                 showPair(pack, at, isTimed());
             } else {
                 showEntry(index.random(root(), random));
@@ -290,24 +329,42 @@ public final class HashValue extends OpenValue<HashValue> {
                 drawn[0] = place;
             }
         });
-        if (isPacked()) {
-            showPair(pack(), drawn[0], isTimed());
-        } else {
-            showEntry(drawn[0]);
-        }
+        show(drawn[0]);
         return true;
+    }
+
+    /// Shows the pair that had this [#place]; the hash must not have changed since then.
+    public HashValue show(int pairPlace) {
+        if (isPacked()) {
+            showPair(pack(), pairPlace, isTimed());
+        } else {
+            showEntry(pairPlace);
+        }
+        return this;
     }
 
     /// Shows `wanted` different random pairs; those of a small hash come in their order.
     ///
-    /// @param wanted less than [#shownCount]
+    /// @param wanted less than [#shownCount()]
     public void forEachRandom(int wanted, RandomGenerator random, PairVisitor to) {
-        if (!isPacked() && !hidesSome()) {
-            visitor = to;
-            tables.forEachRandom(root(), wanted, random, entryVisitor);
+        visitor = to;
+        if (!isPacked()
+                && tables.draw(
+                        root(), wanted, random, pair -> !isHidden(timeOf(pair)), entryVisitor)) {
             return;
         }
         var sample = new RandomSample(shownCount(), wanted, random);
+        if (isPacked() && !hidesSome()) {
+            long pack = pack();
+            int at = Pack.first(pack);
+            for (int i = 0, passed = 0; i < wanted; i++) {
+                int pair = sample.nextTaken();
+                at = showPair(pack, Pack.skip(pack, at, group() * (pair - passed)), isTimed());
+                passed = pair + 1;
+                to.visit(this);
+            }
+            return;
+        }
         forEach(pair -> {
             if (sample.takesNext()) {
                 to.visit(pair);
@@ -388,12 +445,13 @@ public final class HashValue extends OpenValue<HashValue> {
         }
         if (isPacked()) {
             long pack = pack();
-            int at = Pack.find(pack, fieldElement.ofMemory(field, bytes), FieldTtls.GROUP);
+            int at = findPacked(field, bytes);
             int time = Pack.next(pack, Pack.next(pack, at));
             long grown = Pack.bytesAfterReplace(pack, time, valueElement.ofInteger(atMs));
             if (grown <= Pack.BYTES_MAX) {
+                long oldMs = Pack.integer(pack, time);
                 replacePacked(time, valueElement);
-                fileDue();
+                packedTimeChanged(oldMs, atMs);
                 return;
             }
             convertToTable();
@@ -425,15 +483,17 @@ public final class HashValue extends OpenValue<HashValue> {
     /// @return whether it was there
     public boolean remove(long field, int bytes) {
         if (isPacked()) {
-            int group = group();
-            int at = Pack.find(pack(), fieldElement.ofMemory(field, bytes), group);
+
+            int at = findPacked(field, bytes);
             if (at == Pack.NOT_FOUND || isHidden(timeAt(at))) {
                 return false;
             }
             database.beforeChange(ref);
-            Pack.delete(pack(), at, group);
-            resizePacked(Pack.bytes(pack()));
-            fileDue();
+            long oldMs = timeAt(at);
+            Pack.delete(pack(), at, group());
+            packIndex.changedAt(at);
+            resizePack(Pack.bytes(pack()));
+            packedTimeChanged(oldMs, NO_TIME);
             return true;
         }
         int root = root();
@@ -496,7 +556,8 @@ public final class HashValue extends OpenValue<HashValue> {
                     }
                     return kept[0];
                 });
-        resizePacked(Pack.bytes(pack()));
+        packIndex.reset();
+        resizePack(Pack.bytes(pack()));
     }
 
     private byte[] shownField() {
@@ -517,7 +578,7 @@ public final class HashValue extends OpenValue<HashValue> {
         }
         boolean timed = isTimed();
         long pack = pack();
-        int at = Pack.find(pack, fieldElement, group());
+        int at = packIndex.findInPack(pack, fieldElement, group());
         boolean created = at == Pack.NOT_FOUND;
         long bytes =
                 created
@@ -530,11 +591,12 @@ public final class HashValue extends OpenValue<HashValue> {
             return putInTable(keepTime);
         }
         if (created) {
-            resizePacked((int) bytes);
-            Pack.append(pack(), fieldElement);
-            Pack.append(pack(), valueElement);
+            resizePack((int) bytes);
+            pack = pack();
+            Pack.append(pack, fieldElement);
+            Pack.append(pack, valueElement);
             if (timed) {
-                Pack.append(pack(), times.none());
+                Pack.append(pack, times.none());
             }
             return true;
         }
@@ -552,28 +614,31 @@ public final class HashValue extends OpenValue<HashValue> {
             long pack = pack();
             int time = Pack.next(pack, Pack.next(pack, field));
             replacePacked(time, times.none());
-            fileDue();
+            packedTimeChanged(old, NO_TIME);
         }
         return hidden;
     }
 
     private void replacePacked(int at, ListpackElement element) {
         long pack = pack();
+        int oldBytes = Pack.bytes(pack);
         int bytes = (int) Pack.bytesAfterReplace(pack, at, element);
-        boolean grows = bytes > Pack.bytes(pack);
-        if (grows) {
-            resizePacked(bytes);
+        if (bytes > oldBytes) {
+            resizePack(bytes);
         } else {
             database.beforeChange(ref);
         }
         Pack.replace(pack(), at, element);
-        if (!grows) {
-            resizePacked(bytes);
+        if (bytes < oldBytes) {
+            resizePack(bytes);
+        }
+        if (bytes != oldBytes) {
+            packIndex.changedAt(at);
         }
     }
 
-    private void resizePacked(int bytes) {
-        ref = database.resizeValue(slot, ref, keyHash, headerBytes() + bytes);
+    private void resizePack(int bytes) {
+        resizePacked(headerBytes() + bytes);
     }
 
     private boolean putInTable(boolean keepTime) {
@@ -681,7 +746,8 @@ public final class HashValue extends OpenValue<HashValue> {
     }
 
     private void convertToTable() {
-        convertToTable(count());
+
+        convertToTable(presize(count()));
     }
 
     private void convertToTable(long expectedPairs) {
@@ -701,6 +767,7 @@ public final class HashValue extends OpenValue<HashValue> {
 
     private void beginTimes() {
         database.beforeChange(ref);
+        packIndex.reset();
         if (isPacked() && times.smallBytes(pack()) > Pack.BYTES_MAX) {
             convertToTable();
         }
@@ -712,7 +779,21 @@ public final class HashValue extends OpenValue<HashValue> {
 
     private void fileDue() {
         if (isTimed()) {
-            database.fieldsDue(ref, times.dueMs(allocator.address(ref)));
+            database.fieldsDue(ref, times.dueMs(allocator.address(ref), Long.MIN_VALUE));
+        }
+    }
+
+    /// Same as [#fileDue], after the time of one field in a small hash has changed.
+    private void packedTimeChanged(long oldMs, long newMs) {
+        if (oldMs == newMs) {
+            return;
+        }
+        long entry = allocator.address(ref);
+        long dueMs = TimedHash.dueMs(entry);
+        if (newMs != NO_TIME && newMs <= dueMs) {
+            database.fieldsDue(ref, newMs);
+        } else if (oldMs == dueMs) {
+            database.fieldsDue(ref, times.dueMs(entry, dueMs));
         }
     }
 

@@ -17,6 +17,11 @@ import dev.dunlin.store.value.encoding.PackFrame;
 ///
 /// @param <V> the flyweight itself
 public abstract class OpenValue<V extends OpenValue<V>> {
+    /// How much room a value gets in advance for each change that is expected, and for all of them.
+    private static final int CHANGE_BYTES = 32;
+
+    private static final int CHANGES_BYTES_MAX = 4096;
+
     protected final Allocator allocator;
 
     protected Database database;
@@ -25,6 +30,12 @@ public abstract class OpenValue<V extends OpenValue<V>> {
 
     /// The entry of the open value. Changes may move it.
     protected int ref;
+
+    /// See [#beginAdding].
+    private int expected;
+
+    /// Whether a table was created for elements that were only expected.
+    private boolean presized;
 
     protected OpenValue(Keyspace keyspace) {
         this.allocator = keyspace.allocator();
@@ -52,6 +63,7 @@ public abstract class OpenValue<V extends OpenValue<V>> {
     /// Opens the value of this entry for reading only.
     public final V open(int entryRef) {
         ref = entryRef;
+        beginAdding(0);
         opened();
         return self();
     }
@@ -106,6 +118,49 @@ public abstract class OpenValue<V extends OpenValue<V>> {
     /// {@return the address of the value}
     protected final long value() {
         return Entry.value(allocator.address(ref));
+    }
+
+    /// Announces that up to so many elements are about to be added. Until [#endAdding], a packed value grows in larger steps, and
+    /// one that becomes a table gets the buckets for all of them.
+    public final void beginAdding(int elements) {
+        expected = elements > 2 ? elements : 0;
+        presized = false;
+    }
+
+    /// Gives back the room that [#beginAdding] has led to, and that was not needed.
+    public final void endAdding() {
+        if (expected > 0) {
+            expected = 0;
+            trim(presized);
+        }
+    }
+
+    /// {@return for how many elements to create a table that is about to get `count` of them}
+    final long presize(long count) {
+        presized = expected > count;
+        return Math.max(count, expected);
+    }
+
+    /// See [#endAdding].
+    ///
+    /// @param presizedTable whether the value is a table that may have too many buckets
+    protected void trim(boolean presizedTable) {}
+
+    /// Gives a packed value room for so many bytes, and no more unless elements are expected. The bytes that both lengths have in common are kept.
+    final void resizePacked(int bytes) {
+        if (expected > 0 && bytes <= Entry.valueBytes(allocator.address(ref))) {
+            database.beforeChange(ref);
+        } else {
+            int more = (int) Math.min((long) CHANGE_BYTES * expected, CHANGES_BYTES_MAX);
+            ref = database.resizeValue(slot, ref, keyHash, bytes + more);
+        }
+    }
+
+    /// Cuts a packed value to so many bytes, if it has more.
+    final void trimPacked(int bytes) {
+        if (bytes < Entry.valueBytes(allocator.address(ref))) {
+            resizePacked(bytes);
+        }
     }
 
     /// {@return what must hear of changes to the value, which was opened for changing}

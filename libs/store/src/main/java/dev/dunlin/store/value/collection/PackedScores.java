@@ -9,6 +9,7 @@ import dev.dunlin.formats.number.DoubleParser;
 import dev.dunlin.formats.number.ScoreText;
 import dev.dunlin.store.value.encoding.Listpack;
 import dev.dunlin.store.value.encoding.ListpackElement;
+import dev.dunlin.store.value.encoding.PackIndex;
 
 /// A small sorted set in Redis's layout: a listpack of member, score, member, score, in order.
 ///
@@ -20,8 +21,7 @@ final class PackedScores {
     /// What a pair takes at most besides the text of its member: header and back length of the member, and the score.
     static final int PAIR_OVERHEAD_BYTES_MAX = 5 + 5 + ScoreText.BYTES_MAX + 2;
 
-    /// A search first looks at one in so many pairs, then at one in a quarter of that, and so on.
-    private static final int FIRST_STRIDE = 16;
+    private final PackIndex index;
 
     private final byte[] text = new byte[ScoreText.BYTES_MAX];
 
@@ -31,11 +31,10 @@ final class PackedScores {
     private long memberAddress;
     private int memberBytes;
 
-    /// How many pairs come before the place that the last search has found.
-    private int passed;
-
     /// @param digits native memory of at least 24 bytes
-    PackedScores(long digits) {
+    /// @param index of the listpack that is searched
+    PackedScores(long digits, PackIndex index) {
+        this.index = index;
         this.digits = digits;
     }
 
@@ -63,13 +62,8 @@ final class PackedScores {
         return Double.isNaN(simple) ? parseOther(address, bytes) : simple;
     }
 
-    /// Java can parse every score, except for infinities (`inf`).
+    /// Java can parse every score that has an exponent or many digits.
     private static double parseOther(long address, int bytes) {
-        if (Memory.getByte(address + bytes - 1) == 'f') {
-            return Memory.getByte(address) == '-'
-                    ? Double.NEGATIVE_INFINITY
-                    : Double.POSITIVE_INFINITY;
-        }
         byte[] copy = new byte[bytes];
         Memory.copyOut(address, copy, 0, bytes);
         return Double.parseDouble(new String(copy, ISO_8859_1));
@@ -97,42 +91,61 @@ final class PackedScores {
 
     /// {@return the first element at or after this score and member, or the end when there is none}
     int place(long listpack, double score, long address, int bytes) {
-        return search(listpack, score, address, bytes, false);
+        return index.placeInListpack(listpack, 2 * search(listpack, score, address, bytes, false));
     }
 
     /// {@return how many elements come before a score; those with the same score count only if `behindEqual`}
     int rank(long listpack, double score, boolean behindEqual) {
-        search(listpack, score, 0, 0, behindEqual);
-        return passed;
+        return search(listpack, score, 0, 0, behindEqual);
     }
 
     /// @param member 0 if `behindEqual` decides about the elements with the same score
+    /// @return how many pairs come before
     private int search(long listpack, double score, long member, int bytes, boolean behindEqual) {
-        int at = Listpack.first(listpack);
-        int pairs = Listpack.count(listpack) / 2;
-        int before = 0;
-        int stride = FIRST_STRIDE;
-        while (stride > 0) {
-            if (stride > pairs - before) {
-                stride /= 4;
-                continue;
-            }
-            int probe = Listpack.skipExisting(listpack, at, 2 * (stride - 1));
-            int scoreAt = Listpack.next(listpack, probe);
-            double other = score(listpack, scoreAt);
+        int low = 0;
+        int high = Listpack.count(listpack) / 2;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            double other =
+                    comparable(listpack, index.placeInListpack(listpack, 2 * middle + 1), score);
             if (other < score
                     || (other == score
                             && (member == 0
                                     ? behindEqual
-                                    : compare(listpack, probe, member, bytes) < 0))) {
-                at = Listpack.next(listpack, scoreAt);
-                before += stride;
+                                    : compare(
+                                                    listpack,
+                                                    index.placeInListpack(listpack, 2 * middle),
+                                                    member,
+                                                    bytes)
+                                            < 0))) {
+                low = middle + 1;
             } else {
-                pairs = before + stride - 1;
+                high = middle;
             }
         }
-        passed = before;
-        return at;
+        return low;
+    }
+
+    /// {@return a number that compares with `sought` as the score in an element does} The digits before the point mostly suffice.
+    private static double comparable(long listpack, int element, double sought) {
+        if (Listpack.isInteger(listpack, element)) {
+            return Listpack.integer(listpack, element);
+        }
+        long text = Listpack.stringAddress(listpack, element);
+        int bytes = Listpack.stringBytes(listpack, element);
+        long whole = 0;
+        for (int at = 0; at < bytes; at++) {
+            int digit = Memory.getByte(text + at) - '0';
+            if (digit < 0 || digit > 9) {
+                // An exponent needs exactly one digit before the point.
+                if (digit == '.' - '0' && at > 1 && (long) sought != whole) {
+                    return whole;
+                }
+                break;
+            }
+            whole = whole * 10 + digit;
+        }
+        return parse(text, bytes);
     }
 
     /// {@return how many elements come before a member when only members are compared; the member itself counts only if

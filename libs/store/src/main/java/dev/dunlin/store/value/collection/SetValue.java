@@ -46,13 +46,15 @@ public final class SetValue extends OpenValue<SetValue> {
         void visit(SetMember member);
     }
 
+    /// A draft grows in steps of this size. The key gets only what is used.
+    private static final int DRAFT_SPARE_BYTES = 512;
+
     private final Keyspace keyspace;
     private final HashIndex index;
     private final ElementTables tables;
     private final ListpackElement element = new ListpackElement();
 
-    /// Finds duplicates in a draft that is a pack.
-    private final PackIndex draftIndex = new PackIndex();
+    private final PackIndex packIndex = new PackIndex();
 
     private final SetMember shown;
     private final SetMember given;
@@ -98,6 +100,21 @@ public final class SetValue extends OpenValue<SetValue> {
     @Override
     protected void opened() {
         draft = false;
+
+        packIndex.reset();
+    }
+
+    @Override
+    protected void trim(boolean presizedTable) {
+        switch (kind()) {
+            case ValueKind.SET_INTSET -> trimPacked(Intset.bytes(value()));
+            case ValueKind.SET_LISTPACK -> trimPacked(Pack.bytes(value()));
+            default -> {
+                if (presizedTable) {
+                    index.trim(root());
+                }
+            }
+        }
     }
 
     /// Adds an empty set. The key must not be there yet, and the caller must then add a member.
@@ -149,7 +166,6 @@ public final class SetValue extends OpenValue<SetValue> {
     public SetValue draft(int kind) {
         draft(kind, emptyBytes(kind));
         writeEmpty(kind);
-        draftIndex.reset();
         return this;
     }
 
@@ -157,7 +173,6 @@ public final class SetValue extends OpenValue<SetValue> {
     public SetValue draftOfIntset(Blob intset) {
         draft(ValueKind.SET_INTSET, intset.bytes());
         intset.copyTo(value());
-        draftIndex.reset();
         if (count() > limits.intsetEntries()) {
             convertToTable();
         }
@@ -170,7 +185,6 @@ public final class SetValue extends OpenValue<SetValue> {
         listpack.copyTo(value());
         Pack.fromListpack(value());
         resize(Pack.bytes(value()));
-        draftIndex.reset();
         if (count() > limits.packedEntries() || Pack.longestText(value()) > limits.packedBytes()) {
             convertToTable();
         }
@@ -188,8 +202,14 @@ public final class SetValue extends OpenValue<SetValue> {
     }
 
     private void draft(int kind, int bytes) {
+        beginAdding(0);
+        packIndex.reset();
+        draft(kind, bytes, 0);
+    }
+
+    private void draft(int kind, int bytes, int spareBytes) {
         draft = true;
-        ref = allocator.allocate(Entry.bytes(0, bytes, false));
+        ref = allocator.allocate(Entry.bytes(0, bytes, false) + spareBytes);
         Entry.initialize(allocator.address(ref), kind, 0, bytes, false, 0);
     }
 
@@ -197,6 +217,27 @@ public final class SetValue extends OpenValue<SetValue> {
     public SetValue draftTable(long members) {
         draft(ValueKind.SET_TABLE, ElementTables.ROOT_BYTES);
         Memory.putInt(value(), tables.create(members));
+        return this;
+    }
+
+    /// Begins a draft with those integers of the first intset that are in all others, or in none of them. It is an intset whatever its size.
+    ///
+    /// @param intsets entries of sets; [Allocator#NULL] is skipped
+    /// @param countMax how many members are needed at most
+    public SetValue draftOfIntsets(int[] intsets, boolean common, long countMax) {
+        long first = Entry.value(allocator.address(intsets[0]));
+        draft(ValueKind.SET_INTSET, Intset.bytes(first));
+        long result = value();
+        Memory.copy(first, result, Intset.bytes(first));
+        for (int i = 1; i < intsets.length; i++) {
+            if (intsets[i] != Allocator.NULL) {
+                long other = Entry.value(allocator.address(intsets[i]));
+                Intset.retain(
+                        result, other, common, i == intsets.length - 1 ? countMax : Long.MAX_VALUE);
+            }
+        }
+        Intset.narrow(result);
+        resize(Intset.bytes(result));
         return this;
     }
 
@@ -248,17 +289,17 @@ public final class SetValue extends OpenValue<SetValue> {
             case ValueKind.SET_INTSET ->
                     member.isInteger() && Intset.find(value(), member.integer()) >= 0;
             case ValueKind.SET_LISTPACK ->
-                    Pack.find(value(), member.to(element), 1) != Pack.NOT_FOUND;
+                    packIndex.findInPack(value(), member.to(element), 1) != Pack.NOT_FOUND;
             default -> find(root(), member) != Allocator.NULL;
         };
     }
 
-    /// Same as [#contains(SetMember)], for many members in a row.
+    /// Same as [#contains(SetMember)], for many members between which other sets are opened.
     ///
-    /// @param packIndex is only used for this set, which does not change meanwhile
-    public boolean contains(SetMember member, PackIndex packIndex) {
+    /// @param kept is only used for this set, which does not change meanwhile
+    public boolean contains(SetMember member, PackIndex kept) {
         return kind() == ValueKind.SET_LISTPACK
-                ? packIndex.findMember(value(), member.to(element)) != Pack.NOT_FOUND
+                ? kept.findInPack(value(), member.to(element), 1) != Pack.NOT_FOUND
                 : contains(member);
     }
 
@@ -339,7 +380,8 @@ public final class SetValue extends OpenValue<SetValue> {
         return switch (kind()) {
             case ValueKind.SET_INTSET -> showInteger(value, random.nextInt(Intset.count(value)));
             case ValueKind.SET_LISTPACK ->
-                    showPacked(value, Pack.at(value, random.nextInt(Pack.count(value))));
+                    showPacked(
+                            value, packIndex.placeInPack(value, random.nextInt(Pack.count(value))));
             default -> showEntry(index.random(root(), random));
         };
     }
@@ -354,18 +396,26 @@ public final class SetValue extends OpenValue<SetValue> {
             return;
         }
         var sample = new RandomSample(count(), wanted, random);
-        forEach(member -> {
-            if (sample.takesNext()) {
-                to.visit(member);
-            }
-        });
+        long value = value();
+        boolean integers = kind() == ValueKind.SET_INTSET;
+        for (int i = 0; i < wanted; i++) {
+            int taken = sample.nextTaken();
+            to.visit(
+                    integers
+                            ? showInteger(value, taken)
+                            : showPacked(value, packIndex.placeInPack(value, taken)));
+        }
     }
 
     // Changing; the set must have been opened for it, or be a draft
 
-    /// Makes the set large at once if `more` new members could exceed the limits of its layout.
+    /// Same as [#beginAdding], but also makes the set large at once if `more` new members could exceed the limits of its layout.
     public void expect(int more) {
+        beginAdding(more);
         int kind = kind();
+        if (kind == ValueKind.SET_TABLE && count() == 0) {
+            tables.expect(root(), presize(0));
+        }
         if ((kind == ValueKind.SET_INTSET && more > limits.intsetEntries())
                 || (kind == ValueKind.SET_LISTPACK && more > limits.packedEntries())) {
             convertToTable();
@@ -407,7 +457,7 @@ public final class SetValue extends OpenValue<SetValue> {
         }
         if (kind() != ValueKind.SET_TABLE
                 && other.count() > Math.max(limits.intsetEntries(), limits.packedEntries())) {
-            convertToTable(other.count());
+            convertToTable(presize(other.count()));
         }
         other.forEach(this::add);
     }
@@ -415,7 +465,7 @@ public final class SetValue extends OpenValue<SetValue> {
     private void mergeIntset(long other) {
         int old = ref;
         long intset = value();
-        draft(ValueKind.SET_INTSET, (int) Intset.unionBytesMax(intset, other));
+        draft(ValueKind.SET_INTSET, (int) Intset.unionBytesMax(intset, other), 0);
         Intset.writeUnion(intset, other, value());
         allocator.free(old);
         resize(Intset.bytes(value()));
@@ -469,7 +519,7 @@ public final class SetValue extends OpenValue<SetValue> {
 
     private boolean addToPack(SetMember member) {
         member.to(element);
-        int at = draft ? draftIndex.findMember(value(), element) : Pack.find(value(), element, 1);
+        int at = packIndex.findInPack(value(), element, 1);
         if (at != Pack.NOT_FOUND) {
             return false;
         }
@@ -513,13 +563,13 @@ public final class SetValue extends OpenValue<SetValue> {
                 resize(Intset.bytes(value()));
             }
             case ValueKind.SET_LISTPACK -> {
-                int at = Pack.find(value(), member.to(element), 1);
+                int at = packIndex.findInPack(value(), member.to(element), 1);
                 if (at == Pack.NOT_FOUND) {
                     return false;
                 }
                 beforeChange();
                 Pack.delete(value(), at, 1);
-                draftIndex.reset();
+                packIndex.changedAt(at);
                 resize(Pack.bytes(value()));
             }
             default -> {
@@ -560,6 +610,7 @@ public final class SetValue extends OpenValue<SetValue> {
             resize(Intset.bytes(value));
         } else {
             Pack.retain(value, at -> !sample.takesNext() || showTo(to, showPacked(value, at)));
+            packIndex.reset();
             resize(Pack.bytes(value));
         }
     }
@@ -594,8 +645,11 @@ public final class SetValue extends OpenValue<SetValue> {
         allocator.free(there);
     }
 
-    /// Turns a draft into an intset if all members are integers and there are not too many.
+    /// Makes a draft an intset if, and only if, all members are integers and there are not too many.
     public void compactIntegers() {
+        if (kind() == ValueKind.SET_INTSET && count() > limits.intsetEntries()) {
+            convertToTable();
+        }
         if (kind() == ValueKind.SET_INTSET || count() > limits.intsetEntries()) {
             return;
         }
@@ -640,15 +694,20 @@ public final class SetValue extends OpenValue<SetValue> {
     }
 
     private void convertToTable() {
-        convertToTable(count());
+
+        convertToTable(presize(count()));
     }
 
     private void convertToTable(long expectedMembers) {
         beforeChange();
         int root = tables.create(expectedMembers);
         forEach(member -> tables.add(root, member));
-        resize(ElementTables.ROOT_BYTES);
-        tables.set(ref, ValueKind.SET_TABLE, root);
+        if (draft) {
+            resize(ElementTables.ROOT_BYTES);
+            tables.set(ref, ValueKind.SET_TABLE, root);
+        } else {
+            ref = tables.become(database, slot, ref, keyHash, ValueKind.SET_TABLE, root);
+        }
     }
 
     private void beforeChange() {
@@ -660,19 +719,19 @@ public final class SetValue extends OpenValue<SetValue> {
     /// Changes the length of the value. The bytes that both lengths have in common are kept.
     private void resize(int bytes) {
         if (!draft) {
-            ref = database.resizeValue(slot, ref, keyHash, bytes);
+            resizePacked(bytes);
             return;
         }
         int old = ref;
         long entry = allocator.address(old);
         if (Entry.sameForm(entry, bytes)
-                && allocator.capacity(old) == allocator.capacityFor(Entry.bytes(0, bytes, false))) {
+                && allocator.capacity(old) >= Entry.bytes(0, bytes, false)) {
             Entry.valueBytes(entry, bytes);
             return;
         }
         long from = value();
         int kept = Math.min(bytes, Entry.valueBytes(entry));
-        draft(kind(), bytes);
+        draft(kind(), bytes, DRAFT_SPARE_BYTES);
         Memory.copy(from, value(), kept);
         allocator.free(old);
     }

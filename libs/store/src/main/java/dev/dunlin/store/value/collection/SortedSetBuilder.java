@@ -70,9 +70,9 @@ public final class SortedSetBuilder {
 
     /// Allows [#find]. Call this before the first element is added.
     ///
-    /// @param elementsMin how many elements the result will have at least
-    public void beginSearchable(int elementsMin) {
-        table = tables.create(elementsMin);
+    /// @param expected how many elements the result may have; the buckets for those that do not come are given back
+    public void beginSearchable(long expected) {
+        table = tables.create(expected);
     }
 
     public int count() {
@@ -197,6 +197,7 @@ public final class SortedSetBuilder {
 
     private void buildTable() {
         if (table != Allocator.NULL) {
+            index.trim(table);
             return;
         }
         table = tables.create(count());
@@ -212,8 +213,13 @@ public final class SortedSetBuilder {
         for (int i = 0; i < count(); i++) {
             int element = elements.get(i);
             long entry = allocator.address(element);
-            trees.seeking(Entry.key(entry), Entry.keyBytes(entry))
-                    .insert(tree, ScoreTree.key(score(element)), 0, element);
+            long key = ScoreTree.key(score(element));
+            if (inOrder) {
+                trees.append(tree, key, 0, element);
+            } else {
+                trees.seeking(Entry.key(entry), Entry.keyBytes(entry))
+                        .insert(tree, key, 0, element);
+            }
         }
     }
 }

@@ -60,6 +60,7 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
     private final HashIndex index;
     private final ScoreTree trees;
     private final ElementTables tables;
+    private final PackIndex packIndex = new PackIndex();
     private final PackedScores packed;
     private final ListpackElement memberElement = new ListpackElement();
     private final ListpackElement scoreElement = new ListpackElement();
@@ -80,10 +81,14 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
     /// What [#find] has found: an offset in the listpack, or an element of the table.
     private int found;
 
+    /// Same, for the element that [#scan] shows.
+    private int scanned;
+
     private ElementVisitor visitor = element -> {};
 
     private final int[] groupRefs = new int[GROUP_ELEMENTS];
     private final int[] groupMemberBytes = new int[GROUP_ELEMENTS];
+    private final long[] groupHashes = new long[GROUP_ELEMENTS];
 
     public SortedSetValue(Keyspace keyspace) {
         super(keyspace);
@@ -91,7 +96,7 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
         this.index = keyspace.index();
         this.trees = keyspace.scores();
         this.tables = new ElementTables(keyspace);
-        this.packed = new PackedScores(keyspace.allocateScratch(DIGITS_BYTES));
+        this.packed = new PackedScores(keyspace.allocateScratch(DIGITS_BYTES), packIndex);
     }
 
     /// Sets the limits of the small layout.
@@ -111,6 +116,20 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
     @Override
     protected int emptyKind() {
         return ValueKind.ZSET_LISTPACK;
+    }
+
+    @Override
+    protected void opened() {
+        packIndex.reset();
+    }
+
+    @Override
+    protected void trim(boolean presizedTable) {
+        if (isPacked()) {
+            trimPacked(Listpack.bytes(listpack()));
+        } else if (presizedTable) {
+            index.trim(table());
+        }
     }
 
     /// Prepares a set that is being loaded for its size. One that will not be small becomes large at once, because a listpack
@@ -140,7 +159,14 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
     }
 
     private void addAllTo(int table, int tree) {
-        forEach(_ -> addNew(table, tree, memberAddress, memberBytes, score()));
+        forEach(_ -> {
+            double shown = score();
+            trees.append(
+                    tree,
+                    ScoreTree.key(shown),
+                    0,
+                    addToTable(table, memberAddress, memberBytes, shown));
+        });
     }
 
     /// {@return whether it is one listpack}
@@ -187,10 +213,7 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
     /// @return whether it is there
     public boolean find(long member, int bytes) {
         if (isPacked()) {
-            return showFound(
-                    Listpack.findField(listpack(), memberElement.ofMemory(member, bytes)),
-                    member,
-                    bytes);
+            return find(member, bytes, packIndex);
         }
         found = index.find(table(), member, bytes, index.hash(member, bytes));
         if (found == Allocator.NULL) {
@@ -200,13 +223,13 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
         return true;
     }
 
-    /// Same as [#find(long, int)], for many members in a row.
+    /// Same as [#find(long, int)], for many members between which other sets are opened.
     ///
-    /// @param packIndex is only used for this set, which does not change meanwhile
-    public boolean find(long member, int bytes, PackIndex packIndex) {
+    /// @param kept is only used for this set, which does not change meanwhile
+    public boolean find(long member, int bytes, PackIndex kept) {
         return isPacked()
                 ? showFound(
-                        packIndex.findField(listpack(), memberElement.ofMemory(member, bytes)),
+                        kept.findInListpack(listpack(), memberElement.ofMemory(member, bytes)),
                         member,
                         bytes)
                 : find(member, bytes);
@@ -228,18 +251,19 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
     ///
     /// @return how many elements come before it, or [#NOT_FOUND]
     public int rank(long member, int bytes) {
-        if (!isPacked()) {
-            if (!find(member, bytes)) {
-                return NOT_FOUND;
-            }
-            return trees.seeking(member, bytes).rank(tree(), ScoreTree.key(score), 0, Tie.COMPARE);
+        if (!find(member, bytes)) {
+            return NOT_FOUND;
         }
-        long place = Listpack.locateField(listpack(), memberElement.ofMemory(member, bytes));
-        return showFound((int) place, member, bytes) ? (int) (place >> Integer.SIZE) : NOT_FOUND;
+        return isPacked()
+                ? packIndex.found() / 2
+                : trees.seeking(member, bytes).rank(tree(), ScoreTree.key(score), 0, Tie.COMPARE);
     }
 
     /// {@return how many elements come before a score; those with the same score count only if `behindEqual`}
     public int rankOfScore(double bound, boolean behindEqual) {
+        if (bound == (behindEqual ? Double.POSITIVE_INFINITY : Double.NEGATIVE_INFINITY)) {
+            return behindEqual ? count() : 0;
+        }
         return isPacked()
                 ? packed.rank(listpack(), bound, behindEqual)
                 : trees.rank(
@@ -266,7 +290,7 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
     public void showAt(int rank) {
         if (isPacked()) {
             long listpack = listpack();
-            showPacked(listpack, Listpack.existing(listpack, 2 * rank));
+            showPacked(listpack, packIndex.existing(listpack, 2 * rank));
         } else {
             showElement(trees.payload(trees.at(tree(), rank)));
         }
@@ -283,7 +307,7 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
             return;
         }
         long listpack = listpack();
-        int at = Listpack.existing(listpack, 2 * rank);
+        int at = packIndex.existing(listpack, 2 * rank);
         for (int left = elements; left > 0; left--) {
             showPacked(listpack, at);
             int scoreAt = shownScore;
@@ -350,6 +374,21 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
         return index.scan(table(), cursor, elementVisitor);
     }
 
+    /// {@return where the element is that [#scan] shows}
+    public int place() {
+        return scanned;
+    }
+
+    /// Shows the element that had this [#place]; the set must not have changed since then.
+    public SortedSetValue show(int place) {
+        if (isPacked()) {
+            showPacked(listpack(), place);
+        } else {
+            showElement(place);
+        }
+        return this;
+    }
+
     /// Shows a random element.
     public void random(RandomGenerator random) {
         showAt(random.nextInt(count()));
@@ -371,10 +410,21 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
             }
             return;
         }
-        var left = new int[] {count, wanted};
+        var sample = new RandomSample(count, wanted, random);
+        if (isPacked()) {
+            long listpack = listpack();
+            int at = Listpack.first(listpack);
+            for (int i = 0, passed = 0; i < wanted; i++) {
+                int rank = sample.nextTaken();
+                at = Listpack.skipExisting(listpack, at, 2 * (rank - passed));
+                passed = rank;
+                showPacked(listpack, at);
+                to.visit(this);
+            }
+            return;
+        }
         forEach(element -> {
-            if (random.nextInt(left[0]--) < left[1]) {
-                left[1]--;
+            if (sample.takesNext()) {
                 to.visit(element);
             }
         });
@@ -391,15 +441,17 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
                     Listpack.bytesAfterInsert(listpack(), memberElement)
                             + scoreElement.entryBytes();
             if (packs(count() + 1, bytes) && grown <= Listpack.BYTES_MAX) {
-                ref = database.resizeValue(slot, ref, keyHash, (int) grown);
-                insertPacked(member, bytes, newScore);
+                resizePacked((int) grown);
+                insertPacked(packed.place(listpack(), newScore, member, bytes));
                 return;
             }
-            convertToTree(count());
+
+            convertToTree(presize(count()));
         }
         database.beforeChange(ref);
         observer().elementChanged(member, bytes, Double.BYTES);
-        addNew(table(), tree(), member, bytes, newScore);
+        int element = addToTable(table(), member, bytes, newScore);
+        trees.seeking(member, bytes).insert(tree(), ScoreTree.key(newScore), 0, element);
     }
 
     /// Changes the score of the element that [#find] has just found, to one that is not equal.
@@ -446,19 +498,23 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
     /// @return whether it was there
     public boolean remove(long member, int bytes) {
         if (isPacked()) {
-            int at = Listpack.findField(listpack(), memberElement.ofMemory(member, bytes));
+            int at = packIndex.findInListpack(listpack(), memberElement.ofMemory(member, bytes));
             if (at == Listpack.NOT_FOUND) {
                 return false;
             }
             removePacked(at, 1);
             return true;
         }
-        int element = index.find(table(), member, bytes, index.hash(member, bytes));
+        long hash = index.hash(member, bytes);
+        int element = index.find(table(), member, bytes, hash);
         if (element == Allocator.NULL) {
             return false;
         }
         database.beforeChange(ref);
-        removeLarge(element);
+        beforeRemoval(element);
+        trees.seeking(member, bytes).remove(tree(), ScoreTree.key(score), 0);
+        index.remove(table(), element, hash);
+        allocator.free(element);
         return true;
     }
 
@@ -469,64 +525,82 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
             return;
         }
         if (isPacked()) {
-            removePacked(Listpack.existing(listpack(), 2 * rank), elements);
+            removePacked(packIndex.existing(listpack(), 2 * rank), elements);
             return;
         }
         database.beforeChange(ref);
-        int tree = tree();
-        for (int left = elements; left > 0; left--) {
-            removeLarge(trees.payload(trees.at(tree, rank)));
+        for (int left = elements; left > 0; left -= GROUP_ELEMENTS) {
+            removeGroup(rank, Math.min(left, GROUP_ELEMENTS));
         }
     }
 
-    private void insertPacked(long member, int bytes, double newScore) {
-        long listpack = listpack();
-        int place = packed.place(listpack, newScore, member, bytes);
-        Listpack.insert(listpack, place, memberElement);
-        Listpack.insert(listpack, Listpack.next(listpack, place), scoreElement);
+    /// Each step is done for all elements before the next, so that the CPU waits for memory once per step.
+    private void removeGroup(int rank, int elements) {
+        int table = table();
+        trees.payloads(trees.at(tree(), rank), false, groupRefs, elements);
+        for (int i = 0; i < elements; i++) {
+            groupMemberBytes[i] = Entry.keyBytes(allocator.address(groupRefs[i]));
+        }
+        for (int i = 0; i < elements; i++) {
+            beforeRemoval(groupRefs[i]);
+            groupHashes[i] = index.hash(memberAddress, groupMemberBytes[i]);
+        }
+        index.prefetch(table, groupHashes, elements);
+        trees.removeRange(tree(), rank, elements);
+        for (int i = 0; i < elements; i++) {
+            index.remove(table, groupRefs[i], groupHashes[i]);
+            allocator.free(groupRefs[i]);
+        }
+    }
+
+    private void insertPacked(int place) {
+        Listpack.insertPair(listpack(), place, memberElement, scoreElement);
+        packIndex.changedAt(place);
     }
 
     private void movePacked(int at, long member, int bytes, double newScore) {
         long listpack = listpack();
         int scoreAt = Listpack.next(listpack, at);
+        int behind = Listpack.next(listpack, scoreAt);
+        int place = packed.place(listpack, newScore, member, bytes);
         packed.score(scoreElement, newScore);
         int oldBytes = Listpack.bytes(listpack);
         int newBytes = (int) Listpack.bytesAfterReplace(listpack, scoreAt, scoreElement);
         if (newBytes > oldBytes) {
-            ref = database.resizeValue(slot, ref, keyHash, newBytes);
+            resizePacked(newBytes);
         } else {
             database.beforeChange(ref);
         }
-        Listpack.delete(listpack(), at, 2);
-        insertPacked(member, bytes, newScore);
+        if (place == at || place == behind) {
+            Listpack.replace(listpack(), scoreAt, scoreElement);
+        } else {
+            Listpack.delete(listpack(), at, 2);
+            insertPacked(place < at ? place : place - (behind - at));
+        }
+        packIndex.changedAt(at);
         if (newBytes < oldBytes) {
-            ref = database.resizeValue(slot, ref, keyHash, newBytes);
+            resizePacked(newBytes);
         }
     }
 
     private void removePacked(int at, int elements) {
         database.beforeChange(ref);
         Listpack.delete(listpack(), at, 2 * elements);
-        ref = database.resizeValue(slot, ref, keyHash, Listpack.bytes(listpack()));
+        packIndex.changedAt(at);
+        resizePacked(Listpack.bytes(listpack()));
     }
 
-    private void addNew(int table, int tree, long member, int bytes, double newScore) {
+    private int addToTable(int table, long member, int bytes, double newScore) {
         int element = tables.allocateScored(member, bytes, newScore);
         index.insert(table, element, index.hash(member, bytes));
-        trees.seeking(member, bytes).insert(tree, ScoreTree.key(newScore), 0, element);
+        return element;
     }
 
-    private void removeLarge(int element) {
-        int table = table();
-        database.beforeElementChange(table, element);
+    /// Reports that an element of a large set is about to be removed, and shows it.
+    private void beforeRemoval(int element) {
+        database.beforeElementChange(table(), element);
         elementChanged(element);
-        long entry = allocator.address(element);
-        long key = Entry.key(entry);
-        int bytes = Entry.keyBytes(entry);
-        double old = Double.longBitsToDouble(Memory.getLong(Entry.value(entry)));
-        trees.seeking(key, bytes).remove(tree(), ScoreTree.key(old), 0);
-        index.remove(table, element, index.hash(key, bytes));
-        allocator.free(element);
+        showElement(element);
     }
 
     private void convertToTree(long expectedElements) {
@@ -590,6 +664,7 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
     }
 
     private void visitElement(int element) {
+        scanned = element;
         showElement(element);
         visitor.visit(this);
     }
@@ -607,6 +682,7 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
     }
 
     private void showPacked(long listpack, int at) {
+        scanned = at;
         packed.member(listpack, at);
         memberAddress = packed.memberAddress();
         memberBytes = packed.memberBytes();

@@ -131,6 +131,57 @@ public final class Intset {
         Memory.putInt(target + COUNT_OFFSET, count);
     }
 
+    /// Keeps only the integers that another intset has too, or only those that it lacks. The blob is then [#bytes] long.
+    ///
+    /// @param countMax how many to keep at most
+    public static void retain(long intset, long other, boolean common, long countMax) {
+        int width = width(intset);
+        int otherWidth = width(other);
+        int count = count(intset);
+        int otherCount = count(other);
+        int inOther = 0;
+        int kept = 0;
+        for (int i = 0; i < count && kept < countMax; i++) {
+            long value = at(intset, width, i);
+            long next = inOther < otherCount ? at(other, otherWidth, inOther) : Long.MAX_VALUE;
+            if (next < value) {
+                inOther = gallop(other, inOther + 1, value);
+                next = inOther < otherCount ? at(other, otherWidth, inOther) : Long.MAX_VALUE;
+            }
+            boolean there = next == value && inOther < otherCount;
+            inOther += there ? 1 : 0;
+            put(intset, width, kept, value);
+            kept += there == common ? 1 : 0;
+        }
+        Memory.putInt(intset + COUNT_OFFSET, kept);
+    }
+
+    /// {@return the first position from `from` on whose integer is not less than `value`} The nearer it is, the sooner it is found.
+    private static int gallop(long intset, int from, long value) {
+        int left = count(intset) - from;
+        int low = 0;
+        int step = 1;
+        for (; step <= left - low && at(intset, from + low + step - 1) < value; step *= 2) {
+            low += step;
+        }
+        for (step /= 2; step > 0; step /= 2) {
+            if (step <= left - low && at(intset, from + low + step - 1) < value) {
+                low += step;
+            }
+        }
+        return from + low;
+    }
+
+    /// Gives the integers the smallest width that holds all of them. The blob is then [#bytes] long.
+    public static void narrow(long intset) {
+        int width = width(intset);
+        int narrowed = neededWidth(intset);
+        for (int i = 0; narrowed < width && i < count(intset); i++) {
+            put(intset, narrowed, i, at(intset, width, i));
+        }
+        Memory.putInt(intset, narrowed);
+    }
+
     private static int unionWidth(long left, long right) {
         return Math.max(neededWidth(left), neededWidth(right));
     }

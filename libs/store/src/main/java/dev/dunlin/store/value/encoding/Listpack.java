@@ -86,16 +86,43 @@ public final class Listpack extends PackFrame {
         return entry;
     }
 
-    /// Compares every other element: the fields of (field, value) pairs.
+    /// Skips elements that cannot be `wanted`, from the one at `entry` on. It may stop at any element, and always does at the last.
     ///
-    /// @return the field that is `wanted` (its value is the next element), or [#NOT_FOUND]
-    public static int findField(long listpack, ListpackElement wanted) {
-        return (int) locateField(listpack, wanted);
-    }
-
-    /// {@return the same as [#findField], with the number of pairs before the field in the upper half}
-    public static long locateField(long listpack, ListpackElement wanted) {
-        return locate(listpack, wanted, 2, true);
+    /// @param forward false to go towards the first element
+    /// @return the element where it has stopped in the lower half, and how many it has skipped in the upper half
+    public static long skipOthers(
+            long listpack, int entry, ListpackElement wanted, boolean forward, long skippedMax) {
+        int mask = wanted.probeMask();
+        int probe = wanted.probe();
+        long offset = wanted.probeOffset();
+        long end = listpack + end(listpack);
+        long last = end - wanted.encodedBytes();
+        long at = listpack + entry;
+        long skipped = 0;
+        // The lead byte, or the last byte of the back length before it.
+        long length = Memory.getByte(forward ? at : at - 1) & 0xffL;
+        for (;
+                skipped < skippedMax
+                        && at <= last
+                        && (Memory.getShort(at + offset) & mask) != probe;
+                skipped++) {
+            long following;
+            if (forward) {
+                following = (length & 0xc0) == 0x80 ? at + length - 0x7e : at + entryBytes(at);
+                if (following == end) {
+                    break;
+                }
+                length = Memory.getByte(following) & 0xffL;
+            } else {
+                if (at == listpack + HEADER_BYTES || length >= 0x80) {
+                    break;
+                }
+                following = at - length - 1;
+                length = Memory.getByte(following - 1) & 0xffL;
+            }
+            at = following;
+        }
+        return skipped << Integer.SIZE | (at - listpack);
     }
 
     /// {@return the length of the longest text among the fields of (field, value) pairs}
@@ -130,6 +157,16 @@ public final class Listpack extends PackFrame {
     public static void insert(long listpack, int entry, ListpackElement element) {
         splice(listpack, entry, 0, element.entryBytes());
         element.writeTo(listpack + entry);
+        addToCount(listpack, 1);
+    }
+
+    /// Same as [#insert] for two elements, with one move of those that follow.
+    public static void insertPair(
+            long listpack, int entry, ListpackElement first, ListpackElement second) {
+        splice(listpack, entry, 0, first.entryBytes() + second.entryBytes());
+        first.writeTo(listpack + entry);
+        second.writeTo(listpack + entry + first.entryBytes());
+        addToCount(listpack, 1);
         addToCount(listpack, 1);
     }
 

@@ -139,6 +139,11 @@ public final class ListpackElement {
         return integer ? (encodedBytes > 2 ? 1 : 0) : Math.max(0, encodedBytes - 2);
     }
 
+    /// {@return which bits of the two bytes at [#probeOffset] belong to the element}
+    int probeMask() {
+        return encodedBytes == 1 ? 0xff : 0xffff;
+    }
+
     /// {@return the bytes at [#probeOffset], little-endian; only one if the encoded element has no more}
     int probe() {
         if (integer) {

@@ -31,11 +31,6 @@ public final class Pack extends PackFrame {
         return (int) (skip(pack + from, count, false) - pack);
     }
 
-    /// {@return the element with this index, which must exist}
-    public static int at(long pack, int index) {
-        return skip(pack, HEADER_BYTES, index);
-    }
-
     public static int count(long pack) {
         int count = statedCount(pack);
         if (count == COUNT_UNKNOWN) {
@@ -45,13 +40,6 @@ public final class Pack extends PackFrame {
             }
         }
         return count;
-    }
-
-    /// Compares the first of every `group` elements.
-    ///
-    /// @return the one that is `wanted`, or [#NOT_FOUND]
-    public static int find(long pack, ListpackElement wanted, int group) {
-        return (int) locate(pack, wanted, group, false);
     }
 
     /// {@return the length of the longest element's text}

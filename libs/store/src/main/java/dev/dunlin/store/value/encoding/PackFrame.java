@@ -81,8 +81,10 @@ public abstract sealed class PackFrame permits Listpack, Pack {
     /// {@return the size of an element that is a string}
     public static int stringBytes(long blob, int entry) {
         int lead = lead(blob + entry);
-        return (int) ListpackEncoding.encodedBytes(blob + entry, lead)
-                - ListpackEncoding.headerBytes(lead);
+        return lead < 0xc0
+                ? lead - 0x80
+                : (int) ListpackEncoding.encodedBytes(blob + entry, lead)
+                        - ListpackEncoding.headerBytes(lead);
     }
 
     /// {@return whether the element has the same text as `wanted`}
@@ -138,39 +140,15 @@ public abstract sealed class PackFrame permits Listpack, Pack {
     /// {@return the place after `count` elements, which must exist}
     static long skip(long entry, int count, boolean backlens) {
         long at = entry;
+        long backlen = backlens ? 1 : 0;
+        long lead = Memory.getByte(at) & 0xffL;
         // Not a counted loop, whose unrolling would cost more than the one or two steps that are
         // usual.
         for (long left = count; left != 0; left--) {
-            at += stepBytes(at, backlens);
+            at = (lead & 0xc0) == 0x80 ? at + backlen + lead - 0x7f : at + stepBytes(at, backlens);
+            lead = Memory.getByte(at) & 0xffL;
         }
         return at;
-    }
-
-    /// Compares the first of every `group` elements, of which there are at most three.
-    ///
-    /// Only two bytes of most elements are compared, whatever their lengths. So the CPU has no branch to mispredict.
-    ///
-    /// @return the one that is `wanted` in the lower half, and how many groups come before it in the upper half; or [#NOT_FOUND]
-    static long locate(long blob, ListpackElement wanted, int group, boolean backlens) {
-        int probeOffset = wanted.probeOffset();
-        int probe = wanted.probe();
-        int mask = wanted.encodedBytes() == 1 ? 0xff : 0xffff;
-        long last = blob + end(blob) - wanted.encodedBytes();
-        long entry = blob + HEADER_BYTES;
-        for (long passed = 0; entry <= last; passed += 1L << Integer.SIZE) {
-            if ((Memory.getShort(entry + probeOffset) & mask) == probe
-                    && entryMatches(entry, lead(entry), wanted)) {
-                return passed | (entry - blob);
-            }
-            entry += stepBytes(entry, backlens);
-            if (group > 1) {
-                entry += stepBytes(entry, backlens);
-            }
-            if (group > 2) {
-                entry += stepBytes(entry, backlens);
-            }
-        }
-        return NOT_FOUND;
     }
 
     /// {@return the length of the longest text among the first of every `group` elements}

@@ -2,7 +2,7 @@
 /// The compact encodings of small collections, in one block of native memory.
 ///
 /// Read [Listpack] first, the encoding that Redis defines; then [Pack], a shorter form of it (ADR 7); then [Intset]. [PackIndex]
-/// speeds up many searches in one blob.
+/// searches packs and listpacks.
 @NullMarked
 package dev.dunlin.store.value.encoding;
 

@@ -156,16 +156,17 @@ class ListpackTest {
             long lp = blob.address();
             var wanted = new ListpackElement();
 
-            int b = Listpack.findField(lp, wanted.ofBytes(bytes("b")));
-            int seven = Listpack.findField(lp, wanted.ofInteger(7));
+            int b = new PackIndex().findInListpack(lp, wanted.ofBytes(bytes("b")));
+            int seven = new PackIndex().findInListpack(lp, wanted.ofInteger(7));
 
             assertThat(text(lp, Listpack.next(lp, b))).isEqualTo("7");
             assertThat(text(lp, Listpack.next(lp, seven))).isEqualTo("a");
-            assertThat(Listpack.findField(lp, wanted.ofBytes(bytes("7")))).isEqualTo(seven);
+            assertThat(new PackIndex().findInListpack(lp, wanted.ofBytes(bytes("7"))))
+                    .isEqualTo(seven);
             assertThat(find(lp, wanted.ofBytes(bytes("b")))).isLessThan(b);
-            assertThat(Listpack.findField(lp, wanted.ofBytes(bytes("07"))))
+            assertThat(new PackIndex().findInListpack(lp, wanted.ofBytes(bytes("07"))))
                     .isEqualTo(Listpack.NOT_FOUND);
-            assertThat(Listpack.findField(lp, wanted.ofBytes(bytes(""))))
+            assertThat(new PackIndex().findInListpack(lp, wanted.ofBytes(bytes(""))))
                     .isEqualTo(Listpack.NOT_FOUND);
         }
     }
@@ -384,12 +385,14 @@ class ListpackTest {
     }
 
     private static long lookUps(NativeBlob blob, NativeBlob name, ListpackElement wanted) {
+        var index = new PackIndex();
         long found = 0;
         for (int i = 0; i < 20_000; i++) {
+            index.reset();
             found +=
-                    Listpack.findField(
+                    index.findInListpack(
                             blob.address(), wanted.ofMemory(name.address(), name.bytes()));
-            found += Listpack.findField(blob.address(), wanted.ofInteger(5_000_000_000L));
+            found += index.findInListpack(blob.address(), wanted.ofInteger(5_000_000_000L));
         }
         return found;
     }
