@@ -9,6 +9,7 @@ import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.value.collection.ListValue;
 import dev.dunlin.store.value.collection.SetValue;
+import java.util.AbstractList;
 import java.util.List;
 
 /// What SORT needs from lists, sets and sorted sets.
@@ -90,6 +91,18 @@ final class SortableKeys {
         if (old != CommandContext.MISSING) {
             ctx.database().delete(args.slot(argument), old, args.hash(argument));
         }
-        Lists.create(ctx, args, argument).pushAll(() -> elements.stream().map(Blob::of).iterator());
+        Lists.create(ctx, args, argument)
+                .pushAll(
+                        new AbstractList<Blob>() {
+                            @Override
+                            public Blob get(int index) {
+                                return Blob.of(elements.get(index));
+                            }
+
+                            @Override
+                            public int size() {
+                                return elements.size();
+                            }
+                        });
     }
 }

@@ -186,8 +186,10 @@ public final class ListCommands {
         if (!list.seek(index)) {
             throw new CommandException(RespError.OUT_OF_RANGE);
         }
-        list.makeRoom(args.bytes(3), 0, 1);
-        list.seek(index);
+        if (list.isPacked()) {
+            list.makeRoom(args.bytes(3), 0, 1);
+            list.seek(index);
+        }
         list.set(args.address(3), args.bytes(3));
         list.shrink();
         ctx.changed(args, 1);
@@ -205,13 +207,8 @@ public final class ListCommands {
             return;
         }
         list.want(args.address(3), args.bytes(3));
-        long index = 0;
-        boolean there = list.seek(0);
-        while (there && !list.isWanted()) {
-            there = list.next();
-            index++;
-        }
-        if (!there) {
+        long index = list.seek(0) ? list.seekWanted(true, Long.MAX_VALUE) : -1;
+        if (index < 0) {
             reply.integer(-1);
             return;
         }

@@ -104,7 +104,12 @@ final class ListPosCommand {
         long count = list.count();
         boolean there = list.seek(left ? 0 : -1);
         for (long i = 0; there && i < options.comparisons && matches < options.matchesMax(); i++) {
-            if (list.isWanted() && skip-- <= 0) {
+            long passed = list.seekWanted(left, options.comparisons - i);
+            if (passed < 0) {
+                break;
+            }
+            i += passed;
+            if (skip-- <= 0) {
                 if (matches == found.length) {
                     // Also for the last copy.
                     HeapRoom.require(4L * matches * Long.BYTES);

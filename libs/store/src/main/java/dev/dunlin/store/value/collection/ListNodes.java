@@ -304,6 +304,8 @@ final class ListNodes {
         long left = elementsMax;
         int element = first ? firstElement(at) : lastElement(at);
         while (left > 0 && element != Listpack.NOT_FOUND && !Listpack.isEnd(content(at), element)) {
+            element =
+                    (int) Listpack.skipOthers(content(at), element, wanted, first, Long.MAX_VALUE);
             if (Listpack.matches(content(at), element, wanted)) {
                 if (elements(at) == 1) {
                     chains.remove(header, at);
@@ -393,7 +395,9 @@ final class ListNodes {
         if (first) {
             prepend(header, node, element);
         } else {
-            insertInto(header, node, Listpack.end(content(node)), element);
+            int changed = writable(header, node, (long) bytes(node) + element.entryBytes());
+            Listpack.append(content(changed), element);
+            sized(changed);
         }
     }
 

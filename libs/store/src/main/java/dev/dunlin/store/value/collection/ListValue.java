@@ -241,7 +241,7 @@ public final class ListValue extends OpenValue<ListValue> {
         return elementBytes;
     }
 
-    /// Sets what [#isWanted] and [#remove] look for.
+    /// Sets what [#isWanted], [#seekWanted] and [#remove] look for.
     public void want(long text, int bytes) {
         wanted.ofMemory(text, bytes);
     }
@@ -251,6 +251,29 @@ public final class ListValue extends OpenValue<ListValue> {
         return listpack == 0
                 ? nodes.matches(node, element, wanted)
                 : Listpack.matches(listpack, element, wanted);
+    }
+
+    /// Goes from the current element to the nearest wanted one, which may be itself.
+    ///
+    /// @param comparedMax how many elements to look at, at most
+    /// @return how many it has passed, or -1 if it has found none; there is no current element then
+    public long seekWanted(boolean forward, long comparedMax) {
+        for (long passed = 0; passed < comparedMax; passed++) {
+            if (listpack != 0) {
+                long stop =
+                        Listpack.skipOthers(
+                                listpack, element, wanted, forward, comparedMax - passed - 1);
+                element = (int) stop;
+                passed += stop >>> Integer.SIZE;
+            }
+            if (isWanted()) {
+                return passed;
+            }
+            if (!(forward ? next() : previous())) {
+                break;
+            }
+        }
+        return -1;
     }
 
     // Changes; the list must have been opened for writing
@@ -309,8 +332,9 @@ public final class ListValue extends OpenValue<ListValue> {
         long elements = 0;
         for (Blob text : texts) {
             bytes += text.bytes();
-            entries += pushed.of(text).entryBytes();
             elements++;
+            // Only a list that stays small needs this.
+            entries += limit.isExceededBy(bytes, elements) ? 0 : pushed.of(text).entryBytes();
         }
         makeRoom(bytes, entries, elements);
         for (Blob text : texts) {
@@ -344,7 +368,12 @@ public final class ListValue extends OpenValue<ListValue> {
     }
 
     private void insertPacked(int at, ListpackElement made) {
-        resize(Math.max(valueBytes(), Listpack.bytesAfterInsert(value(), made)));
+        long bytes = Listpack.bytesAfterInsert(value(), made);
+        if (bytes > valueBytes()) {
+            resize(bytes);
+        } else {
+            database.beforeChange(ref);
+        }
         Listpack.insert(value(), at, made);
     }
 
@@ -396,20 +425,10 @@ public final class ListValue extends OpenValue<ListValue> {
         }
         long removed = 0;
         boolean there = seek(first ? 0 : -1);
-        while (there && removed < elementsMax) {
-            boolean found = Listpack.matches(listpack, element, wanted);
-            if (found) {
-                Listpack.delete(listpack, element, 1);
-                removed++;
-            } else if (first) {
-                element = Listpack.next(listpack, element);
-            }
-            if (first) {
-                there = !Listpack.isEnd(listpack, element);
-            } else {
-                element = Listpack.previous(listpack, element);
-                there = element != Listpack.NOT_FOUND;
-            }
+        while (there && removed < elementsMax && seekWanted(first, Long.MAX_VALUE) >= 0) {
+            Listpack.delete(listpack, element, 1);
+            removed++;
+            there = first ? !Listpack.isEnd(listpack, element) : previous();
         }
         return removed;
     }

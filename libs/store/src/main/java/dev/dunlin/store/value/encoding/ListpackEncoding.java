@@ -163,6 +163,10 @@ public final class ListpackEncoding {
 
     /// Writes a back length, and returns the address after it.
     public static long writeBacklen(long target, int encodedBytes) {
+        if (encodedBytes < 0x80) {
+            Memory.putByte(target, (byte) encodedBytes);
+            return target + 1;
+        }
         int bytes = ListpackElements.backlenBytes(encodedBytes);
         int rest = encodedBytes;
         for (int i = bytes - 1; i > 0; i--) {
