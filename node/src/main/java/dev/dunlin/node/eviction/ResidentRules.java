@@ -19,6 +19,9 @@ public record ResidentRules(long maxMemoryBytes) {
     /// Each size class may keep two slabs that are nearly empty.
     private static final long MARGIN_BYTES_MIN = 32L << 20;
 
+    /// How much freed memory may stay resident for a moment, to be used again. It counts as fragmentation.
+    public static final long KEPT_BYTES_MAX = MARGIN_BYTES_MIN / 4;
+
     public long marginBytes() {
         return Math.max(MARGIN_BYTES_MIN, maxMemoryBytes / MARGIN_PART);
     }

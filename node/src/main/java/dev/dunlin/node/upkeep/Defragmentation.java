@@ -55,6 +55,9 @@ public final class Defragmentation {
     private static final long PAUSE_MS_MIN = 2_000;
     private static final long PAUSE_MS_MAX = 600_000;
 
+    /// How long freed pages are kept for reuse at most.
+    private static final long KEEP_MS = 1_000;
+
     private enum State {
         WATCH,
         MOVE,
@@ -77,6 +80,7 @@ public final class Defragmentation {
     private long pauseMs = PAUSE_MS_MIN;
     private long notBeforeMs;
     private boolean sliceScheduled;
+    private long keepUntilMs = Long.MIN_VALUE;
 
     private ResidentRules rules;
 
@@ -111,6 +115,10 @@ public final class Defragmentation {
 
     /// Called on every tick.
     public void tick() {
+        if (loop.steadyMs() >= keepUntilMs) {
+            keepUntilMs = loop.steadyMs() + KEEP_MS;
+            keyspace.allocator().keepFreed(ResidentRules.KEPT_BYTES_MAX);
+        }
         percent = effort();
         stats.defragPercent = state == State.MOVE ? percent : 0;
         if (state == State.MOVE && percent == 0) {

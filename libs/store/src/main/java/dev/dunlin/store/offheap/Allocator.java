@@ -165,6 +165,9 @@ public abstract class Allocator implements AutoCloseable {
     /// @return whether all of them have been given back
     public abstract boolean releaseFree(int runsMax);
 
+    /// Gives back the [KeptPages], and says how much may be kept from now on. At first that is nothing.
+    public abstract void keepFreed(long bytesMax);
+
     /// Copies a block to another place and frees the old one. The caller updates everything that refers to the block.
     ///
     /// @return the new block

@@ -163,6 +163,11 @@ public class DebugAllocator extends Allocator {
     }
 
     @Override
+    public void keepFreed(long bytesMax) {
+        inner.keepFreed(bytesMax);
+    }
+
+    @Override
     public long residentBytes() {
         return inner.residentBytes();
     }

@@ -21,7 +21,7 @@ final class PageAllocator {
 
     private static final Logger LOG = LoggerFactory.getLogger(PageAllocator.class);
 
-    /// Free runs of at least this many pages are given back to the system immediately; shorter ones are kept for reuse.
+    /// Free runs of at least this many pages are given back to the system, apart from [KeptPages]; shorter ones stay for reuse.
     private static final int RELEASE_PAGES_MIN = 64;
 
     /// See [NativeRegion#release].
@@ -45,6 +45,9 @@ final class PageAllocator {
 
     /// Pages that were handed out and not given back to the system since.
     private final BitSet resident = new BitSet();
+
+    private final KeptPages kept = new KeptPages();
+    private int keptPagesMax;
 
     private long residentPages;
     private LongConsumer growthListener = _ -> {};
@@ -96,6 +99,7 @@ final class PageAllocator {
         }
         frontier = Math.max(frontier, start + pages);
         hugePages.taken(address(start), address(start + pages), address(freeTo));
+        kept.remove(roundDown(start), roundUp(start + pages));
         markResident(start, pages);
         return true;
     }
@@ -103,7 +107,7 @@ final class PageAllocator {
     void free(int start, int pages) {
         int from = start;
         int to = start + pages;
-        // Free runs of RELEASE_PAGES_MIN pages and more were already given back to the system.
+        // Free runs of RELEASE_PAGES_MIN pages and more were already given back, or are kept.
         int heldFrom = from;
         int heldTo = to;
         var before = freeByStart.floorEntry(start);
@@ -125,10 +129,28 @@ final class PageAllocator {
         addFree(from, to - from);
         if (to - from >= RELEASE_PAGES_MIN) {
             // A system page at the edge of a neighbour may have become free only now.
-            release(
+            keepOrRelease(
                     Math.max(roundDown(heldFrom), roundUp(from)),
                     Math.min(roundUp(heldTo), roundDown(to)));
         }
+    }
+
+    /// Keeps the start of the range, because that is allocated first.
+    private void keepOrRelease(int from, int to) {
+        if (from < to) {
+            kept.remove(from, to);
+            int keptTo = roundDown(from + Math.min(to - from, keptPagesMax - kept.pages()));
+            kept.add(from, keptTo);
+            release(keptTo, to);
+        }
+    }
+
+    /// See [Allocator#keepFreed].
+    void keepFreed(long bytesMax) {
+        for (var range = kept.first(); range != null; range = kept.first()) {
+            release(range.getKey(), range.getValue());
+        }
+        keptPagesMax = Math.toIntExact(bytesMax / PAGE_BYTES);
     }
 
     /// Gives free runs that were kept for reuse back to the system, up to `runsMax` of them.
@@ -165,11 +187,12 @@ final class PageAllocator {
 
     private void markResident(int start, int pages) {
         long before = residentPages;
-        for (int page = resident.nextClearBit(start);
-                page < start + pages;
-                page = resident.nextClearBit(page + 1)) {
-            resident.set(page);
-            residentPages++;
+        // A search for the next clear bit would go on through all resident pages behind the run.
+        for (int page = start; page < start + pages; page++) {
+            if (!resident.get(page)) {
+                resident.set(page);
+                residentPages++;
+            }
         }
         if (residentPages > before) {
             growthListener.accept((residentPages - before) * PAGE_BYTES);
@@ -189,6 +212,7 @@ final class PageAllocator {
         if (from >= to) {
             return;
         }
+        kept.remove(from, to);
         hugePages.released(address(from), address(to));
         if (!kernel.release(address(from), address(to) - address(from))) {
             if (!refusalLogged) {

@@ -252,6 +252,11 @@ public final class SlabAllocator extends Allocator {
     }
 
     @Override
+    public void keepFreed(long bytesMax) {
+        pages.keepFreed(bytesMax);
+    }
+
+    @Override
     public long regionBytes() {
         return region.bytes();
     }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Giving memory back to kernels with pages of any size.
 class PageAllocatorTest {
@@ -20,15 +20,16 @@ class PageAllocatorTest {
     private record Run(int start, int pages) {}
 
     @ParameterizedTest
-    @ValueSource(ints = {4096, 16_384, 65_536})
+    @CsvSource({"4096, 0", "16384, 0", "65536, 0", "4096, 1000000", "65536, 1000000"})
     void givenAPageSize_whenRunsAreFreed_thenNeighboursKeepTheirDataAndTheRestGoesBack(
-            int pageBytes) {
+            int pageBytes, long keptBytes) {
         try (var region = NativeRegion.reserve(REGION_BYTES)) {
             var allocator =
                     new PageAllocator(
                             region,
                             pageBytes,
                             (address, bytes) -> madvise(address, bytes, pageBytes));
+            allocator.keepFreed(keptBytes);
             var random = new SplittableRandom(1);
             List<Run> live = new ArrayList<>();
             for (int step = 0; step < 2000; step++) {
@@ -44,9 +45,14 @@ class PageAllocatorTest {
                 }
                 if (step % 100 == 0) {
                     assertThat(allocator.releaseFree(Integer.MAX_VALUE)).isTrue();
+                } else if (step % 30 == 0) {
+                    allocator.keepFreed(keptBytes);
                 }
             }
             live.forEach(run -> checkAndFree(region, allocator, run));
+            assertThat(allocator.residentBytes())
+                    .isLessThanOrEqualTo(keptBytes + 2L * (pageBytes - PAGE_BYTES));
+            allocator.keepFreed(0);
 
             // Only the system pages at the two ends of the one free run may be left.
             assertThat(allocator.residentBytes())
@@ -70,6 +76,25 @@ class PageAllocatorTest {
             Memory.putLong(address + at, 0);
         }
         return true;
+    }
+
+    @Test
+    void givenRoomToKeep_whenARunIsReplacedOften_thenTheKernelIsNotAsked() {
+        try (var region = NativeRegion.reserve(REGION_BYTES)) {
+            List<Long> released = new ArrayList<>();
+            var allocator =
+                    new PageAllocator(region, PAGE_BYTES, (_, bytes) -> released.add(bytes));
+            allocator.keepFreed(300 * PAGE_BYTES);
+
+            for (int i = 0; i < 10; i++) {
+                allocator.free(allocator.allocate(300), 300);
+            }
+            assertThat(released).isEmpty();
+
+            allocator.free(allocator.allocate(400), 400);
+            assertThat(released).containsExactly(400L * PAGE_BYTES);
+            assertThat(allocator.residentBytes()).isEqualTo(300L * PAGE_BYTES);
+        }
     }
 
     @Test
