@@ -3,6 +3,7 @@ package dev.dunlin.store.value.sketch;
 
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.store.offheap.ScratchRegion;
+import dev.dunlin.store.offheap.Zeros;
 
 /// The union of some HyperLogLogs, as [DenseRegisters] outside the keyspace.
 ///
@@ -53,7 +54,7 @@ final class RegisterUnion implements AutoCloseable {
 
     private long zerosAtFirst() {
         if (!written) {
-            Memory.fill(address() - Long.BYTES, Long.BYTES + DenseRegisters.BYTES, (byte) 0);
+            Zeros.fill(address() - Long.BYTES, Long.BYTES + DenseRegisters.BYTES);
             written = true;
         }
         return address();

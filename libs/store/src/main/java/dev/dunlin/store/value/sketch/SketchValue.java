@@ -11,6 +11,7 @@ import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.offheap.Zeros;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +61,7 @@ public abstract class SketchValue {
                         bytes,
                         Database.NO_EXPIRY);
         open(inDatabase, inSlot, made, hashOfKey);
-        Memory.fill(value(), bytes, (byte) 0);
+        Zeros.fill(value(), bytes);
         Memory.putByte(value(), (byte) type.code());
     }
 
@@ -98,7 +99,7 @@ public abstract class SketchValue {
         int before = bytes();
         ref = database.resizeForPatch(slot, ref, keyHash, bytes);
         if (bytes > before) {
-            Memory.fill(value() + before, bytes - before, (byte) 0);
+            Zeros.fill(value() + before, bytes - before);
         }
     }
 

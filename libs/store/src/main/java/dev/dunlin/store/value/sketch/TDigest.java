@@ -17,6 +17,7 @@ import static dev.dunlin.formats.sketch.TDigestLayout.roomFor;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.sketch.SketchType;
 import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.offheap.Zeros;
 import java.util.Arrays;
 import java.util.Comparator;
 
@@ -42,17 +43,17 @@ public final class TDigest extends SketchValue {
     public void initialize(long compression) {
         set(COMPRESSION, (double) compression);
         field(ROOM, roomFor(compression));
-        clear();
+        clearFields();
     }
 
     /// Forgets all numbers.
     public void reset() {
         beforeChange();
-        clear();
+        Zeros.fill(value() + NODES, bytes() - NODES);
+        clearFields();
     }
 
-    private void clear() {
-        Memory.fill(value() + NODES, bytes() - NODES, (byte) 0);
+    private void clearFields() {
         set(MIN, Double.MAX_VALUE);
         set(MAX, -Double.MAX_VALUE);
         field(MERGED, 0);
@@ -119,9 +120,11 @@ public final class TDigest extends SketchValue {
 
     /// Adds the nodes of another digest.
     public void addAll(Nodes nodes) {
-        merge();
+        beforeChange();
+        long value = value();
+        merge(value);
         for (int i = 0; i < nodes.means().length; i++) {
-            add(nodes.means()[i], nodes.weights()[i]);
+            add(value, nodes.means()[i], nodes.weights()[i]);
         }
     }
 
@@ -130,20 +133,25 @@ public final class TDigest extends SketchValue {
     /// @return false if there is no room for it
     public boolean add(double number, double weight) {
         beforeChange();
-        if (mergedNodes() + newNodes() >= room() - 1) {
-            merge();
+        return add(value(), number, weight);
+    }
+
+    private static boolean add(long value, double number, double weight) {
+        long room = number(value, ROOM);
+        if (number(value, MERGED) + number(value, NEW) >= room - 1) {
+            merge(value);
         }
-        int index = mergedNodes() + newNodes();
-        if (index >= room()) {
+        long index = number(value, MERGED) + number(value, NEW);
+        if (index >= room) {
             return false;
         }
-        set(MIN, Math.min(min(), number));
-        set(MAX, Math.max(max(), number));
-        long mean = value() + NODES + 8L * index;
+        put(value, MIN, Double.doubleToRawLongBits(Math.min(real(value, MIN), number)));
+        put(value, MAX, Double.doubleToRawLongBits(Math.max(real(value, MAX), number)));
+        long mean = value + NODES + 8 * index;
         Memory.putLong(mean, Double.doubleToRawLongBits(number));
-        Memory.putLong(mean + 8L * room(), Double.doubleToRawLongBits(weight));
-        field(NEW, newNodes() + 1L);
-        set(NEW_WEIGHT, get(NEW_WEIGHT) + weight);
+        Memory.putLong(mean + 8 * room, Double.doubleToRawLongBits(weight));
+        put(value, NEW, number(value, NEW) + 1);
+        put(value, NEW_WEIGHT, Double.doubleToRawLongBits(real(value, NEW_WEIGHT) + weight));
         return true;
     }
 
@@ -237,8 +245,8 @@ public final class TDigest extends SketchValue {
         long count = number(value, MERGED) + number(value, NEW);
         long meansAt = value + NODES;
         long weightsAt = meansAt + 8 * number(value, ROOM);
-        Memory.fill(meansAt, 8 * count, (byte) 0);
-        Memory.fill(weightsAt, 8 * count, (byte) 0);
+        Zeros.fill(meansAt, 8 * count);
+        Zeros.fill(weightsAt, 8 * count);
         for (int i = 0; i < nodes.means().length; i++) {
             Memory.putLong(meansAt + 8L * i, Double.doubleToRawLongBits(nodes.means()[i]));
             Memory.putLong(weightsAt + 8L * i, Double.doubleToRawLongBits(nodes.weights()[i]));
