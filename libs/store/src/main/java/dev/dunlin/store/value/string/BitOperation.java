@@ -20,13 +20,13 @@ public enum BitOperation {
     DIFF1(Gate.OR, Gate.ONLY_LEFT, Gate.NONE),
     /// What the first source has and any of the others.
     ANDOR(Gate.OR, Gate.AND, Gate.NONE),
-    /// What exactly one source has: what an odd number has, without what is repeated.
+    /// What exactly one source has. For more than two sources, see [#addToOne].
     ONE(Gate.XOR, Gate.XOR, Gate.RIGHT);
 
     private static final int BLOCK_WORDS = 512;
 
     /// Fewer words bypass the vector loops. The JIT would not vectorize a loop that it has seen to be short.
-    private static final int LOOP_WORDS_MIN = 16;
+    private static final int LOOP_WORDS_MIN = 64;
 
     /// A function of two bits, as a sum modulo 2 of some of four terms. So one loop serves all of them.
     private enum Gate {
@@ -78,52 +78,140 @@ public enum BitOperation {
     /// @param bytes length of the longest source, and of the target
     public void run(long[] sources, int[] lengths, int count, long target, int bytes) {
         long[] block = new long[Math.min(BLOCK_WORDS, Math.ceilDiv(bytes, Long.BYTES))];
-        long[] repeated = new long[this == ONE && count > 2 ? block.length : 0];
+        long[] seen = new long[this == ONE && count > 2 ? block.length : 0];
         for (int at = 0, step; at < bytes; at += step) {
             step = Math.min(bytes - at, BLOCK_WORDS * Long.BYTES);
-            int words = Math.ceilDiv(step, Long.BYTES);
-            for (int i = count - 1; i >= 0; i--) {
-                int there = Math.clamp(lengths[i] - at, 0, step);
-                if (repeated.length > 0 && i < count - 1) {
-                    markRepeated(repeated, block, words, sources[i] + at, there);
+            var parts = new Parts(sources, lengths, at, step);
+            if (seen.length > 0) {
+                startOne(block, seen, parts);
+                for (int i = 3; i < count; i++) {
+                    foldOne(block, seen, parts, i);
                 }
-                fold(block, words, gate(i, count), sources[i] + at, there);
-            }
-            for (int i = 0; i < repeated.length; i++) {
-                block[i] &= ~repeated[i];
-                repeated[i] = 0;
+            } else {
+                combine(block, parts, count);
             }
             write(block, target + at, step);
         }
     }
 
-    /// {@return how a source is combined with those after it}
-    private Gate gate(int source, int count) {
-        if (source > 0) {
-            return source == count - 1 ? Gate.RIGHT : others;
+    /// The bytes of all sources that belong to one block.
+    @SuppressWarnings("ArrayRecordComponent") // Only read, and not compared.
+    private record Parts(long[] sources, int[] lengths, int at, int step) {
+        long address(int source) {
+            return sources[source] + at;
         }
-        return count > 1 ? first : alone;
+
+        /// {@return how many of the block's bytes a source has}
+        int bytes(int source) {
+            return Math.clamp(lengths[source] - at, 0, step);
+        }
+
+        int words() {
+            return Math.ceilDiv(step, Long.BYTES);
+        }
     }
 
-    private static void fold(long[] block, int words, Gate gate, long source, int bytes) {
+    /// Goes from the last source to the first. A pass takes two where it can, because that costs little more than one.
+    private void combine(long[] block, Parts parts, int count) {
+        if (count == 1) {
+            fold(block, parts, alone);
+            return;
+        }
+        start(block, parts, count - 2, count > 2 ? others : first);
+        int next = count - 3;
+        for (; next > 0; next -= 2) {
+            foldTwo(block, parts, next - 1, others, next > 1 ? others : first);
+        }
+        if (next == 0) {
+            fold(block, parts, first);
+        }
+    }
+
+    /// Begins with a source and the one after it.
+    private static void start(long[] block, Parts parts, int source, Gate gate) {
+        long left = parts.address(source + 1);
+        long right = parts.address(source);
+        int leftBytes = parts.bytes(source + 1);
+        int rightBytes = parts.bytes(source);
+        int whole = loopWords(Math.min(leftBytes, rightBytes));
+        for (int i = 0; i < whole; i++) {
+            block[i] = gate.apply(Memory.getLong(left + 8L * i), Memory.getLong(right + 8L * i));
+        }
+        for (int i = whole, words = parts.words(); i < words; i++) {
+            block[i] = gate.apply(padded(left, leftBytes, i), padded(right, rightBytes, i));
+        }
+    }
+
+    /// Adds the one after a source with the first gate, and then that source with the second.
+    private static void foldTwo(long[] block, Parts parts, int source, Gate gate, Gate second) {
+        long left = parts.address(source + 1);
+        long right = parts.address(source);
+        int leftBytes = parts.bytes(source + 1);
+        int rightBytes = parts.bytes(source);
+        int whole = loopWords(Math.min(leftBytes, rightBytes));
+        for (int i = 0; i < whole; i++) {
+            block[i] =
+                    second.apply(
+                            gate.apply(block[i], Memory.getLong(left + 8L * i)),
+                            Memory.getLong(right + 8L * i));
+        }
+        for (int i = whole, words = parts.words(); i < words; i++) {
+            block[i] =
+                    second.apply(
+                            gate.apply(block[i], padded(left, leftBytes, i)),
+                            padded(right, rightBytes, i));
+        }
+    }
+
+    /// Adds the first source.
+    private static void fold(long[] block, Parts parts, Gate gate) {
+        long source = parts.address(0);
+        int bytes = parts.bytes(0);
         int whole = loopWords(bytes);
         for (int i = 0; i < whole; i++) {
             block[i] = gate.apply(block[i], Memory.getLong(source + 8L * i));
         }
-        for (int i = whole; i < words; i++) {
+        for (int i = whole, words = parts.words(); i < words; i++) {
             block[i] = gate.apply(block[i], padded(source, bytes, i));
         }
     }
 
-    private static void markRepeated(
-            long[] repeated, long[] odd, int words, long source, int bytes) {
+    /// Begins [#ONE] with the first three sources.
+    private static void startOne(long[] block, long[] seen, Parts parts) {
+        long left = parts.address(0);
+        long middle = parts.address(1);
+        long right = parts.address(2);
+        int whole = loopWords(Math.min(parts.bytes(0), Math.min(parts.bytes(1), parts.bytes(2))));
+        for (int i = 0; i < whole; i++) {
+            long one = Memory.getLong(left + 8L * i);
+            long two = Memory.getLong(middle + 8L * i);
+            addToOne(block, seen, i, one ^ two, one | two, Memory.getLong(right + 8L * i));
+        }
+        for (int i = whole, words = parts.words(); i < words; i++) {
+            long one = padded(left, parts.bytes(0), i);
+            long two = padded(middle, parts.bytes(1), i);
+            addToOne(block, seen, i, one ^ two, one | two, padded(right, parts.bytes(2), i));
+        }
+    }
+
+    private static void foldOne(long[] block, long[] seen, Parts parts, int number) {
+        long source = parts.address(number);
+        int bytes = parts.bytes(number);
         int whole = loopWords(bytes);
         for (int i = 0; i < whole; i++) {
-            repeated[i] |= odd[i] & Memory.getLong(source + 8L * i);
+            addToOne(block, seen, i, block[i], seen[i], Memory.getLong(source + 8L * i));
         }
-        for (int i = whole; i < words; i++) {
-            repeated[i] |= odd[i] & padded(source, bytes, i);
+        for (int i = whole, words = parts.words(); i < words; i++) {
+            addToOne(block, seen, i, block[i], seen[i], padded(source, bytes, i));
         }
+    }
+
+    /// @param once what exactly one of the sources so far has
+    /// @param any what any of them has
+    private static void addToOne(
+            long[] block, long[] seen, int word, long once, long any, long added) {
+        seen[word] = any | added;
+        block[word] = (once | added) ^ (any & added);
     }
 
     private static void write(long[] block, long target, int bytes) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /// Operations on words, compared with operations on single bits, in blocks of exactly the right size.
 class BitmapTest {
-    private static final int BYTES_MAX = 200;
+    private static final int BYTES_MAX = 700;
     private static final List<BitOperation> OPERATIONS = List.of(BitOperation.values());
 
     /// Mostly one kind of bit, so that counting and searching go far.
@@ -100,7 +100,8 @@ class BitmapTest {
                 1_000,
                 random -> {
                     BitOperation operation = OPERATIONS.get(random.nextInt(OPERATIONS.size()));
-                    int count = operation == BitOperation.NOT ? 1 : 1 + random.nextInt(4);
+                    int count = operation == BitOperation.NOT ? 1 : 1 + random.nextInt(6);
+                    boolean allLong = random.nextInt(10) == 0;
                     byte[][] sources = new byte[count][];
                     NativeBlob[] blobs = new NativeBlob[count];
                     long[] addresses = new long[count];
@@ -108,7 +109,9 @@ class BitmapTest {
                     int longest = 0;
                     for (int i = 0; i < count; i++) {
                         sources[i] =
-                                random.nextInt(10) == 0 ? someBlocks(random) : someBytes(random);
+                                allLong || random.nextInt(10) == 0
+                                        ? someBlocks(random)
+                                        : someBytes(random);
                         blobs[i] = NativeBlob.of(sources[i]);
                         addresses[i] = blobs[i].address();
                         lengths[i] = sources[i].length;
