@@ -7,7 +7,7 @@ import java.util.Arrays;
 /// The highest value of each register among several [DenseRegisters], found with vector instructions and without unpacking them.
 ///
 /// Three words contain 32 registers. Thirty lie within a word, and are compared there. The two that are split between words are
-/// collected in an array of their own.
+/// collected in an `int` of their own.
 ///
 /// ```
 /// bit 0        60  64   66         126  128  132        192
@@ -24,8 +24,13 @@ final class DenseMaximum {
     /// For each word, the highest bits of the registers that lie within it.
     private static final long[] TOPS = tops();
 
+    /// The first of two split registers in the `int` that begins at byte 7 of three words, and the second in that at byte 13.
+    private static final int FIRST_SPLIT = 0x3F << 4;
+
+    private static final int SECOND_SPLIT = 0x3F << 22;
+
     private final long[] words = new long[WORDS];
-    private final int[] split = new int[WORDS / 3 * 2];
+    private final int[] split = new int[WORDS / 3];
     private final int[] addedSplit = new int[split.length];
 
     private static long[] tops() {
@@ -45,8 +50,15 @@ final class DenseMaximum {
     void add(long registers) {
         raiseWords(words, registers);
         collectSplit(addedSplit, registers);
-        for (int i = 0; i < split.length; i++) {
-            split[i] = Math.max(split[i], addedSplit[i]);
+        raiseSplit(split, addedSplit);
+    }
+
+    private static void raiseSplit(int[] split, int[] added) {
+        for (int i = 0; i < WORDS / 3; i++) {
+            // The second register has the higher bits, so it decides which number is higher.
+            split[i] =
+                    Math.max(split[i] & FIRST_SPLIT, added[i] & FIRST_SPLIT)
+                            | (Math.max(split[i], added[i]) & SECOND_SPLIT);
         }
     }
 
@@ -67,24 +79,27 @@ final class DenseMaximum {
         return old ^ (different & ((higher << 1) - (higher >>> 5)));
     }
 
-    /// Each register stays at its place in the two bytes that it touches.
     private static void collectSplit(int[] into, long registers) {
         for (int i = 0; i < WORDS / 3; i++) {
-            into[2 * i] = Memory.getShort(registers + 24L * i + 7) & 0x3F << 4;
-            into[2 * i + 1] = Memory.getShort(registers + 24L * i + 15) & 0x3F << 6;
+            long at = registers + 24L * i;
+            into[i] =
+                    (Memory.getInt(at + 7) & FIRST_SPLIT) | (Memory.getInt(at + 13) & SECOND_SPLIT);
         }
     }
 
     /// Writes all registers.
     void write(long registers) {
+        long[] whole = words;
+        for (int i = 0; i < WORDS; i++) {
+            Memory.putLong(registers + 8L * i, whole[i]);
+        }
+        int[] pairs = split;
         for (int i = 0; i < WORDS / 3; i++) {
-            long first = (long) split[2 * i] >>> 4;
-            long second = (long) split[2 * i + 1] >>> 6;
             long at = registers + 24L * i;
-            Memory.putLong(at, (words[3 * i] & -1L >>> 4) | first << 60);
-            Memory.putLong(
-                    at + 8, first >>> 4 | (words[3 * i + 1] & -1L >>> 4 << 2) | second << 62);
-            Memory.putLong(at + 16, second >>> 2 | (words[3 * i + 2] & -1L << 4));
+            Memory.putInt(
+                    at + 7, (Memory.getInt(at + 7) & ~FIRST_SPLIT) | (pairs[i] & FIRST_SPLIT));
+            Memory.putInt(
+                    at + 13, (Memory.getInt(at + 13) & ~SECOND_SPLIT) | (pairs[i] & SECOND_SPLIT));
         }
     }
 }
