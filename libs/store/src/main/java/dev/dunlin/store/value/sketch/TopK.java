@@ -17,10 +17,7 @@ import static dev.dunlin.formats.sketch.TopKLayout.WIDTH;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.sketch.SketchType;
 import dev.dunlin.store.keyspace.Keyspace;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// Chance comes from the value itself, so that a replica which runs the same commands has the same value. RedisBloom has a
 /// pointer in the place of `random`, which it ignores when it reads a file.
 ///
-/// Thread: owned by the node's loop. Memory: a change in the order of leaders copies their names.
+/// Thread: owned by the node's loop. Memory: names that change places are copied to the heap.
 public final class TopK extends SketchValue {
     private static final long U32 = 0xFFFF_FFFFL;
     private static final int FINGERPRINT_SEED = 1919;
@@ -58,8 +55,8 @@ public final class TopK extends SketchValue {
         field(CELLS_BYTES, width * depth * CELL_BYTES);
         Memory.putLong(leader(0) - 8, k * LEADER_BYTES);
         long name = value() + names();
-        for (long i = 0; i < k; i++, name += 9) {
-            Memory.putLong(name, 1);
+        for (int i = 0; i < (int) k; i++) {
+            Memory.putByte(name + 9L * i, (byte) 1);
         }
     }
 
@@ -84,7 +81,11 @@ public final class TopK extends SketchValue {
     }
 
     private long count(int leader) {
-        return Memory.getInt(leader(leader) + COUNT) & U32;
+        return countAt(leader(0), leader);
+    }
+
+    private static long countAt(long leaders, int index) {
+        return Memory.getInt(leaders + (long) index * LEADER_BYTES + COUNT) & U32;
     }
 
     /// {@return how many bytes the names of all leaders take, with their lengths}
@@ -102,9 +103,10 @@ public final class TopK extends SketchValue {
         return (int) (leader(k()) - value());
     }
 
-    private long cell(long item, int itemBytes, int row) {
-        long column = (MurmurHash.short32(item, itemBytes, row) & U32) % width();
-        return value() + CELLS + (row * width() + column) * CELL_BYTES;
+    /// {@return the address of an item's cell in a row of the value at an address}
+    private static long cell(long value, int width, long item, int itemBytes, int row) {
+        int column = Integer.remainderUnsigned(MurmurHash.short32(item, itemBytes, row), width);
+        return value + CELLS + ((long) row * width + column) * CELL_BYTES;
     }
 
     /// Counts an item.
@@ -114,32 +116,49 @@ public final class TopK extends SketchValue {
         beforeChange(leader(0), Integer.MAX_VALUE);
         int fingerprint = MurmurHash.short32(item, itemBytes, FINGERPRINT_SEED);
         long highest = 0;
-        for (int row = 0; row < depth(); row++) {
-            highest = Math.max(highest, addTo(cell(item, itemBytes, row), fingerprint, increment));
+        long value = value();
+        int width = (int) width();
+        for (int row = 0, depth = (int) depth(); row < depth; row++) {
+            long cell = cell(value, width, item, itemBytes, row);
+            highest = Math.max(highest, addTo(cell, fingerprint, increment));
         }
         if (highest < count(0)) {
             return null;
         }
-        int index = find(item, itemBytes, fingerprint);
-        if (index != NONE) {
+        long found = find(item, itemBytes, fingerprint);
+        if (found != NONE) {
+            int index = (int) (found >>> 32);
             Memory.putInt(leader(index) + COUNT, (int) highest);
-            int[] order = sink(index);
-            if (order.length > 0) {
-                arrange(order, null);
-            }
+            sink(index, value + (int) found);
             return null;
         }
-        long random = Memory.getLong(leader(0) + RANDOM);
-        byte[] expelled = name(0);
-        byte[] name = new byte[itemBytes];
-        Memory.copyOut(item, name, 0, itemBytes);
+        byte[] expelled = copy(value + names() + 8, size(value + names()) - 9);
+        renameFirst(item, itemBytes);
         Memory.putInt(leader(0), fingerprint);
         Memory.putInt(leader(0) + NAME_BYTES, itemBytes);
         Memory.putInt(leader(0) + COUNT, (int) highest);
-        int[] order = sink(0);
-        arrange(order.length > 0 ? order : inOrder(), name);
-        Memory.putLong(leader(0) + RANDOM, random);
+        sink(0, value() + names());
         return expelled.length == 0 ? null : expelled;
+    }
+
+    private void renameFirst(long item, int itemBytes) {
+        int start = names();
+        int rest = start + size(value() + start);
+        int restBytes = bytes() - rest;
+        int growth = start + 9 + itemBytes - rest;
+        if (growth > 0) {
+            resize(bytes() + growth);
+        }
+        long value = value();
+        if (growth != 0) {
+            Memory.copy(value + rest, value + rest + growth, restBytes);
+        }
+        Memory.putLong(value + start, itemBytes + 1L);
+        Memory.copy(item, value + start + 8, itemBytes);
+        Memory.putByte(value + start + 8 + itemBytes, (byte) 0);
+        if (growth < 0) {
+            resize(bytes() + growth);
+        }
     }
 
     /// {@return the item's count in this cell, 0 if the cell is another one's}
@@ -177,102 +196,111 @@ public final class TopK extends SketchValue {
         return ((mixed ^ mixed >>> 31) >>> 11) * 0x1p-53;
     }
 
-    private int[] inOrder() {
-        int[] order = new int[k()];
-        Arrays.setAll(order, i -> i);
-        return order;
-    }
-
-    /// Moves a leader down the heap until none below it has a lower count.
+    /// Moves a leader down the heap until none below it has a lower count. Its first step may also pass an equal one.
     ///
-    /// @return the former positions of all leaders, or nothing if none has moved
-    private int[] sink(int from) {
+    /// @param name the address of its name's length
+    private void sink(int from, long name) {
+        long leaders = leader(0);
         int k = k();
-        int child = lower(from, k);
-        if (child == NONE || count(child) > count(from)) {
-            return new int[0];
+        long random = Memory.getLong(leaders + RANDOM);
+        long passed = countAt(leaders, from);
+        long nameAt = name;
+        for (int at = from, child = lower(leaders, at, k);
+                child != NONE && countAt(leaders, child) <= passed - (at == from ? 0 : 1);
+                at = child, child = lower(leaders, at, k)) {
+            long upper = leaders + (long) at * LEADER_BYTES;
+            nameAt = swapNames(nameAt, skip(upper, nameAt, child - at));
+            swap(upper, leaders + (long) child * LEADER_BYTES, LEADER_BYTES);
         }
-        int[] order = inOrder();
-        byte[] top = new byte[LEADER_BYTES];
-        Memory.copyOut(leader(from), top, 0, LEADER_BYTES);
-        long random = Memory.getLong(leader(0) + RANDOM);
-        long count = count(from);
-        int at = from;
-        do {
-            Memory.copy(leader(child), leader(at), LEADER_BYTES);
-            order[at] = child;
-            at = child;
-            child = lower(at, k);
-        } while (child != NONE && count(child) < count);
-        Memory.copyIn(top, 0, leader(at), LEADER_BYTES);
-        order[at] = from;
-        Memory.putLong(leader(0) + RANDOM, random);
-        return order;
+        Memory.putLong(leaders + RANDOM, random);
     }
 
     /// {@return the one with the lower count of the two leaders below this one}
-    private int lower(int index, int k) {
+    private static int lower(long leaders, int index, int k) {
         int child = 2 * index + 1;
         if (child >= k) {
             return NONE;
         }
-        return child + 1 < k && count(child) > count(child + 1) ? child + 1 : child;
+        return child + 1 < k && countAt(leaders, child) > countAt(leaders, child + 1)
+                ? child + 1
+                : child;
     }
 
-    /// {@return how much Java heap it takes at most to add items with so many bytes} The names of all leaders are rearranged there.
+    /// {@return how much Java heap it takes at most to add items with so many bytes}
     public long heapBytesToAdd(long itemBytes) {
         return 4 * (bytes() - names() + itemBytes);
     }
 
-    /// Puts the names into the order of the leaders.
-    ///
-    /// @param order the former position of each leader
-    /// @param first the new name of the one that was first, or null if it keeps its own
-    private void arrange(int[] order, byte @Nullable [] first) {
-        int start = names();
-        byte[] before = new byte[bytes() - start];
-        Memory.copyOut(value() + start, before, 0, before.length);
-        ByteBuffer in = ByteBuffer.wrap(before).order(ByteOrder.LITTLE_ENDIAN);
-        int[] offsets = new int[order.length];
-        for (int i = 1; i < offsets.length; i++) {
-            offsets[i] = offsets[i - 1] + 8 + (int) in.getLong(offsets[i - 1]);
+    /// {@return where the first name is afterwards}
+    private static long swapNames(long first, long second) {
+        int firstSize = size(first);
+        int secondSize = size(second);
+        if (firstSize == secondSize) {
+            swap(first, second, firstSize);
+            return second;
         }
-        int added = first == null ? 0 : first.length + 1 - (int) in.getLong(0);
-        ByteBuffer out = ByteBuffer.allocate(before.length + added).order(ByteOrder.LITTLE_ENDIAN);
-        for (int old : order) {
-            if (old == 0 && first != null) {
-                out.putLong(first.length + 1L).put(first).put((byte) 0);
-            } else {
-                out.put(before, offsets[old], 8 + (int) in.getLong(offsets[old]));
+        byte[] ofFirst = copy(first, firstSize);
+        byte[] ofSecond = copy(second, secondSize);
+        long moved = second + secondSize - firstSize;
+        Memory.copy(first + firstSize, first + secondSize, second - first - firstSize);
+        Memory.copyIn(ofSecond, 0, first, secondSize);
+        Memory.copyIn(ofFirst, 0, moved, firstSize);
+        return moved;
+    }
+
+    /// Exchanges two ranges of at least a word, which do not overlap.
+    private static void swap(long left, long right, int bytes) {
+        int last = bytes - Long.BYTES;
+        long lastOfLeft = Memory.getLong(left + last);
+        long lastOfRight = Memory.getLong(right + last);
+        for (int at = 0; at < last; at += Long.BYTES) {
+            long word = Memory.getLong(left + at);
+            Memory.putLong(left + at, Memory.getLong(right + at));
+            Memory.putLong(right + at, word);
+        }
+        Memory.putLong(left + last, lastOfRight);
+        Memory.putLong(right + last, lastOfLeft);
+    }
+
+    /// {@return how many bytes a name takes, with its length before it and its zero behind it}
+    private static int size(long name) {
+        return 8 + Memory.getInt(name);
+    }
+
+    /// {@return the name that comes so many places after that of a leader}
+    private static long skip(long leader, long name, int places) {
+        long at = name;
+        int i = 0;
+        // With the lengths that the leaders have, a step need not wait for the last one. But those
+        // from a file are not checked.
+        for (; i < places; i++) {
+            int size = 9 + Memory.getInt(leader + (long) i * LEADER_BYTES + NAME_BYTES);
+            if (size != size(at)) {
+                break;
             }
+            at += size;
         }
-        resize(start + out.capacity());
-        Memory.copyIn(out.array(), 0, value() + start, out.capacity());
-    }
-
-    /// {@return the address of a leader's name, behind its length}
-    private long nameAddress(int index) {
-        long name = value() + names();
-        for (int i = 0; i < index; i++) {
-            name += 8 + Memory.getLong(name);
+        for (; i < places; i++) {
+            at += size(at);
         }
-        return name + 8;
+        return at;
     }
 
-    private byte[] name(int index) {
-        long address = nameAddress(index);
-        byte[] name = new byte[(int) Memory.getLong(address - 8) - 1];
-        Memory.copyOut(address, name, 0, name.length);
-        return name;
+    private static byte[] copy(long address, int bytes) {
+        byte[] copy = new byte[bytes];
+        Memory.copyOut(address, copy, 0, bytes);
+        return copy;
     }
 
-    private int find(long item, int itemBytes, int fingerprint) {
-        for (int i = k() - 1; i >= 0; i--) {
-            if (Memory.getInt(leader(i)) == fingerprint) {
-                long name = nameAddress(i);
-                if (Memory.getLong(name - 8) == itemBytes + 1L
-                        && Memory.equal(name, item, itemBytes)) {
-                    return i;
+    /// {@return the item's place among the leaders in the upper half, and the offset of its name in the lower one; or [#NONE]}
+    private long find(long item, int itemBytes, int fingerprint) {
+        long leaders = leader(0);
+        int k = k();
+        for (int i = k - 1; i >= 0; i--) {
+            if (Memory.getInt(leaders + (long) i * LEADER_BYTES) == fingerprint) {
+                long name = skip(leaders, leaders + (long) k * LEADER_BYTES, i);
+                if (size(name) == itemBytes + 9 && Memory.equal(name + 8, item, itemBytes)) {
+                    return (long) i << 32 | (name - value());
                 }
             }
         }
@@ -286,16 +314,19 @@ public final class TopK extends SketchValue {
     /// {@return the estimated count, which is often too low}
     public long count(long item, int itemBytes) {
         int fingerprint = MurmurHash.short32(item, itemBytes, FINGERPRINT_SEED);
-        long countMin = find(item, itemBytes, fingerprint) == NONE ? 0 : count(0);
         long highest = 0;
-        for (int row = 0; row < depth(); row++) {
-            long cell = cell(item, itemBytes, row);
-            long count = Memory.getInt(cell + CELL_COUNT) & U32;
-            if (Memory.getInt(cell) == fingerprint && count >= countMin) {
-                highest = Math.max(highest, count);
+        long value = value();
+        int width = (int) width();
+        for (int row = 0, depth = (int) depth(); row < depth; row++) {
+            long cell = cell(value, width, item, itemBytes, row);
+            if (Memory.getInt(cell) == fingerprint) {
+                highest = Math.max(highest, Memory.getInt(cell + CELL_COUNT) & U32);
             }
         }
-        return highest;
+        // For a leader, cells below the count of the lowest leader do not count.
+        return highest > 0 && highest < count(0) && find(item, itemBytes, fingerprint) != NONE
+                ? 0
+                : highest;
     }
 
     /// {@return the leaders, the highest count first}
@@ -305,9 +336,7 @@ public final class TopK extends SketchValue {
         for (int i = 0; i < k(); i++) {
             int bytes = (int) Memory.getLong(name);
             if (count(i) > 0) {
-                byte[] copy = new byte[bytes - 1];
-                Memory.copyOut(name + 8, copy, 0, copy.length);
-                leaders.add(new Leader(copy, count(i)));
+                leaders.add(new Leader(copy(name + 8, bytes - 1), count(i)));
             }
             name += 8 + bytes;
         }
