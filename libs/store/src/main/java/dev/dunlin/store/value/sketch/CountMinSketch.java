@@ -11,6 +11,7 @@ import static dev.dunlin.formats.sketch.SketchType.FIRST;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.sketch.SketchType;
 import dev.dunlin.store.keyspace.Keyspace;
+import java.util.Arrays;
 
 /// A count-min sketch: counts items, sometimes too high, never too low.
 ///
@@ -23,6 +24,9 @@ import dev.dunlin.store.keyspace.Keyspace;
 public final class CountMinSketch extends SketchValue {
     /// The highest count; a counter that has reached it stays there.
     public static final long COUNT_MAX = 0xFFFF_FFFFL;
+
+    /// A merge adds up so many counters at a time on the heap, so that the JIT vectorizes it (ADR 130).
+    private static final int BLOCK_COUNTERS = 1024;
 
     public CountMinSketch(Keyspace keyspace) {
         super(keyspace, SketchType.COUNT_MIN_SKETCH);
@@ -89,26 +93,66 @@ public final class CountMinSketch extends SketchValue {
                 long counted = Memory.getLong(sources[i] + FIRST + 8 * COUNT);
                 count = Math.addExact(count, Math.multiplyExact(counted, weights[i]));
             }
-            long counters = width() * depth();
-            for (long i = 0; i < counters; i++) {
-                long sum = sum(sources, weights, i);
-                if (sum < 0 || sum > COUNT_MAX) {
-                    return false;
-                }
-            }
-            if (count < 0) {
+            int counters = (int) (width() * depth());
+            if (count < 0 || !sumsFit(sources, weights, counters)) {
                 return false;
             }
             beforeChange();
-            for (long i = 0; i < counters; i++) {
-                Memory.putInt(
-                        value() + COUNTERS + i * Integer.BYTES, (int) sum(sources, weights, i));
+            int[] sums = new int[Math.min(counters, BLOCK_COUNTERS)];
+            for (int from = 0; from < counters; from += BLOCK_COUNTERS) {
+                long offset = COUNTERS + (long) from * Integer.BYTES;
+                int some = Math.min(counters - from, BLOCK_COUNTERS);
+                Arrays.fill(sums, 0);
+                for (int i = 0; i < sources.length; i++) {
+                    addWeighted(sums, some, sources[i] + offset, (int) weights[i]);
+                }
+                write(sums, some, value() + offset);
             }
             field(COUNT, count);
             return true;
         } catch (ArithmeticException tooHigh) {
             return false;
         }
+    }
+
+    /// The sums fit into 32 bits, so the higher bits of weights and products do not matter.
+    private static void addWeighted(int[] sums, int count, long counters, int weight) {
+        for (int i = 0; i < Math.min(count, BLOCK_COUNTERS); i++) {
+            sums[i] += Memory.getInt(counters + 4L * i) * weight;
+        }
+    }
+
+    private static void write(int[] sums, int count, long counters) {
+        for (int i = 0; i < Math.min(count, BLOCK_COUNTERS); i++) {
+            Memory.putInt(counters + 4L * i, sums[i]);
+        }
+    }
+
+    /// Each sum is computed only if a weight is negative, or a bound for all of them is too high.
+    private static boolean sumsFit(long[] sources, long[] weights, int counters) {
+        double bound = 0;
+        for (int i = 0; i < sources.length; i++) {
+            bound +=
+                    weights[i] < 0
+                            ? Double.POSITIVE_INFINITY
+                            : (double) weights[i] * usedBits(sources[i] + COUNTERS, counters);
+        }
+        for (int i = 0; bound > COUNT_MAX && i < counters; i++) {
+            long sum = sum(sources, weights, i);
+            if (sum < 0 || sum > COUNT_MAX) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// {@return the bits that any counter has, which is no less than the highest counter}
+    private static long usedBits(long counters, int count) {
+        int bits = 0;
+        for (int i = 0; i < Math.min(count, Integer.MAX_VALUE / Integer.BYTES); i++) {
+            bits |= Memory.getInt(counters + 4L * i);
+        }
+        return bits & COUNT_MAX;
     }
 
     private static long sum(long[] sources, long[] weights, long counter) {
