@@ -57,8 +57,11 @@ final class DistanceHeap {
         if (size == items.length) {
             items = Arrays.copyOf(items, size * 2);
         }
-        long added = turned(item);
-        int at = size++;
+        rise(size++, turned(item));
+    }
+
+    private void rise(int from, long added) {
+        int at = from;
         while (at > 0 && isAbove(added, items[(at - 1) / 2]) != 0) {
             items[at] = items[(at - 1) / 2];
             at = (at - 1) / 2;
@@ -78,20 +81,16 @@ final class DistanceHeap {
         sink(turned(item));
     }
 
+    /// The item usually belongs near the bottom, so it takes fewer comparisons to let it rise from there.
     private void sink(long moved) {
         int at = 0;
-        while (2 * at + 1 < size) {
-            int child = 2 * at + 1;
+        for (int child = 1; child < size; at = child, child = 2 * at + 1) {
             if (child + 1 < size) {
                 child += isAbove(items[child + 1], items[child]);
             }
-            if (isAbove(items[child], moved) == 0) {
-                break;
-            }
             items[at] = items[child];
-            at = child;
         }
-        items[at] = moved;
+        rise(at, moved);
     }
 
     /// {@return 1 if the left one of two stored items belongs nearer to the top, else 0}

@@ -89,6 +89,11 @@ final class ElementDistances {
         return Float.intBitsToFloat(~bits);
     }
 
+    /// {@return a distance that is no greater than the exact one}
+    float lowest(float estimate) {
+        return estimate - doubt;
+    }
+
     /// {@return whether the order of two estimates is in doubt}
     boolean areClose(float left, float right) {
         return Math.abs(left - right) < doubt;

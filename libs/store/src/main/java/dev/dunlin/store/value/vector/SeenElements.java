@@ -27,19 +27,26 @@ final class SeenElements {
 
     /// Adds the first `count` elements, and moves those that are new to the front.
     ///
+    /// @param count at most 64
     /// @return how many are new
     int keepNew(int[] refs, int count) {
         while (size + count > slots.length / 4) {
             grow();
         }
-        int kept = 0;
+        // Most have been seen. This loop finds them without a branch or a store, so the CPU works
+        // on many at once.
+        long elsewhere = 0;
         for (int i = 0; i < count; i++) {
-            int ref = refs[i];
+            elsewhere |= (-Integer.toUnsignedLong(slots[home(refs[i])] ^ refs[i]) >>> 63) << i;
+        }
+        int kept = 0;
+        for (; elsewhere != 0; elsewhere &= elsewhere - 1) {
+            int ref = refs[Long.numberOfTrailingZeros(elsewhere)];
             int slot = slot(ref);
-            refs[kept] = ref;
-            // 1 for a free slot. A branch would often be mispredicted.
-            kept += Integer.numberOfLeadingZeros(slots[slot]) >>> 5;
-            slots[slot] = ref;
+            if (slots[slot] != ref) {
+                slots[slot] = ref;
+                refs[kept++] = ref;
+            }
         }
         size += kept;
         return kept;
@@ -58,12 +65,17 @@ final class SeenElements {
     /// {@return where an element is, or the free slot where it would be}
     private int slot(int ref) {
         int mask = slots.length - 1;
-        int slot = (int) ((ref * 0x9E37_79B9_7F4A_7C15L) >>> 32) & mask;
-        // One test for both cases, for the same reason.
-        while ((long) slots[slot] * (slots[slot] ^ ref) != 0) {
+        int slot = home(ref);
+        while (slots[slot] != ref && slots[slot] != Allocator.NULL) {
             slot = slot + 1 & mask;
         }
         return slot;
+    }
+
+    /// {@return the first slot to try}
+    private int home(int ref) {
+        return (int)
+                ((ref * 0x9E37_79B9_7F4A_7C15L) >>> Long.numberOfLeadingZeros(slots.length - 1L));
     }
 
     long heapBytes() {

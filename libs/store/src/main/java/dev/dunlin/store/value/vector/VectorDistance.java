@@ -25,20 +25,31 @@ final class VectorDistance {
     /// The square of a vector's length may exceed 1 by what rounding can add.
     private static final float SQUARE_MAX = 1.01f;
 
+    /// The first and the fifth byte of a word.
+    private static final long TWO_BYTES = 0xFF_0000_00FFL;
+
+    private static final long RAISE = 0x8080_8080_8080_8080L;
+
     private int quantization;
 
     /// 0 at first, which no vector has.
     private int dimension;
 
     private float fromRange;
+    private float fromStep;
     private float[] floats = {};
+    private float[] products = {};
 
-    // Of a vector of bytes: the first to fourth of each four components, and those that are left.
+    // Of a vector of bytes: the first to fourth of each four components.
     private int[] firsts = {};
     private int[] seconds = {};
     private int[] thirds = {};
     private int[] fourths = {};
-    private byte[] rest = {};
+
+    /// The components that are left, four numbers for each eight. Each has a component in its upper half, plus the fourth after that one.
+    private long[] rest = {};
+
+    private int restSum;
 
     private long[] words = {};
 
@@ -50,13 +61,16 @@ final class VectorDistance {
         quantization = newQuantization;
         dimension = newDimension;
         switch (quantization) {
-            case VectorSetFormat.PLAIN -> floats = new float[dimension];
+            case VectorSetFormat.PLAIN -> {
+                floats = new float[dimension];
+                products = new float[dimension];
+            }
             case VectorSetFormat.BYTES -> {
                 firsts = new int[quarter()];
                 seconds = new int[quarter()];
                 thirds = new int[quarter()];
                 fourths = new int[quarter()];
-                rest = new byte[dimension - 4 * quarter()];
+                rest = new long[4 * Math.ceilDiv(dimension - 4 * quarter(), Long.BYTES)];
             }
             default -> words = new long[(dimension + Long.SIZE - 1) / Long.SIZE];
         }
@@ -76,6 +90,7 @@ final class VectorDistance {
     /// Chooses the vector from which distances are measured.
     void from(long vector, float range) {
         fromRange = range;
+        fromStep = range / VectorMath.BYTE_STEPS;
         switch (quantization) {
             case VectorSetFormat.PLAIN -> fromFloats(vector);
             case VectorSetFormat.BYTES -> fromBytes(vector);
@@ -107,9 +122,22 @@ final class VectorDistance {
             thirds[i] = four << 8 >> 24;
             fourths[i] = four >> 24;
         }
-        for (int i = 0; i < rest.length; i++) {
-            rest[i] = Memory.getByte(vector + 4L * quarter + i);
+        long[] pairs = rest;
+        long sum = 0;
+        for (int i = 0, at = 4 * quarter; i < pairs.length; i += 4, at += Long.BYTES) {
+            long turned = Long.rotateLeft(raisedEight(vector, at), 32);
+            for (int j = 0; j < 4; j++) {
+                long pair = (turned >>> (8 * j) & TWO_BYTES) - (RAISE & TWO_BYTES);
+                pairs[i + j] = pair;
+                sum += pair;
+            }
         }
+        restSum = (int) ((sum + (1L << 31)) >> 32) + (int) sum;
+    }
+
+    /// {@return eight components, each with 128 added so that it is not negative}
+    private long raisedEight(long vector, int component) {
+        return Memory.getPrefix(vector + component, dimension - component) ^ RAISE;
     }
 
     /// {@return how far [#estimate] can be from [#to] unless a vector [#isLong]; 0 if there are no estimates for this shape}
@@ -159,8 +187,9 @@ final class VectorDistance {
                 if (fromRange == 0 || range == 0) {
                     yield 1;
                 }
-                float scale = fromRange / VectorMath.BYTE_STEPS * (range / VectorMath.BYTE_STEPS);
-                float distance = 1 - byteProduct(vector) * scale;
+                float scale = fromStep * (range / VectorMath.BYTE_STEPS);
+                int product = (quarter() > 0 ? byteProduct(vector) : 0) + restProduct(vector);
+                float distance = 1 - product * scale;
                 yield distance < 0 ? 0 : distance > 2 ? 2 : distance;
             }
             default -> (float) differences(vector) * 2 / dimension;
@@ -189,8 +218,22 @@ final class VectorDistance {
         return first + second;
     }
 
-    /// Several sums at once let the CPU work in parallel.
+    private void multiply(long vector) {
+        float[] from = floats;
+        float[] into = products;
+        int most = Math.min(4 * quarter(), VectorSetFormat.DIMENSION_MAX);
+        for (int i = 0; i < most; i++) {
+            into[i] = from[i] * Memory.getFloat(vector + 4L * i);
+        }
+        for (int i = most; i < dimension; i++) {
+            into[i] = product(vector, i);
+        }
+    }
+
+    /// Only the multiplications can be vectorized. Several sums at once let the CPU work in parallel.
     private float product(long vector) {
+        multiply(vector);
+        float[] terms = products;
         float sum0 = 0;
         float sum1 = 0;
         float sum2 = 0;
@@ -200,18 +243,18 @@ final class VectorDistance {
         float sum6 = 0;
         float sum7 = 0;
         int i = 0;
-        for (; i + 7 < dimension; i += 8) {
-            sum0 += product(vector, i);
-            sum1 += product(vector, i + 1);
-            sum2 += product(vector, i + 2);
-            sum3 += product(vector, i + 3);
-            sum4 += product(vector, i + 4);
-            sum5 += product(vector, i + 5);
-            sum6 += product(vector, i + 6);
-            sum7 += product(vector, i + 7);
+        for (; i < terms.length - 7; i += 8) {
+            sum0 += terms[i];
+            sum1 += terms[i + 1];
+            sum2 += terms[i + 2];
+            sum3 += terms[i + 3];
+            sum4 += terms[i + 4];
+            sum5 += terms[i + 5];
+            sum6 += terms[i + 6];
+            sum7 += terms[i + 7];
         }
         for (; i < dimension; i++) {
-            sum0 += product(vector, i);
+            sum0 += terms[i];
         }
         return sum0 + sum1 + (sum2 + sum3) + (sum4 + sum5 + (sum6 + sum7));
     }
@@ -231,10 +274,23 @@ final class VectorDistance {
                             + (four << 8 >> 24) * thirds[i]
                             + (four >> 24) * fourths[i];
         }
-        for (int i = 0; i < rest.length; i++) {
-            sum += rest[i] * Memory.getByte(vector + 4L * quarter + i);
-        }
         return sum;
+    }
+
+    /// Each multiplication leaves the sum of two products in the upper half.
+    private int restProduct(long vector) {
+        long[] pairs = rest;
+        // Keeps the lower half from borrowing.
+        long sum = 1L << 31;
+        for (int i = 0, at = 4 * quarter(); i < pairs.length; i += 4, at += Long.BYTES) {
+            long eight = raisedEight(vector, at);
+            sum +=
+                    (eight & TWO_BYTES) * pairs[i]
+                            + (eight >>> 8 & TWO_BYTES) * pairs[i + 1]
+                            + (eight >>> 16 & TWO_BYTES) * pairs[i + 2]
+                            + (eight >>> 24 & TWO_BYTES) * pairs[i + 3];
+        }
+        return (int) (sum >> 32) - 128 * restSum;
     }
 
     private int differences(long vector) {
@@ -246,6 +302,6 @@ final class VectorDistance {
     }
 
     long heapBytes() {
-        return 4L * floats.length + 16L * firsts.length + rest.length + 8L * words.length;
+        return 8L * floats.length + 16L * firsts.length + 8L * (rest.length + words.length);
     }
 }

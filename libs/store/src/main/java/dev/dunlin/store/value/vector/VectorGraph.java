@@ -163,13 +163,16 @@ final class VectorGraph {
         long own = layer(ref, layer);
         for (int i = 0; i < search.count() && VectorLayout.count(own) < wanted; i++) {
             int other = search.element(i);
-            if (other == ref || VectorLayout.find(own, other) >= 0) {
-                continue;
-            }
             // A distance is the same in both directions.
             float estimate = search.estimate(i);
+            if (other == ref
+                    || (care == Care.CHOOSY
+                            && isFullOfNearer(other, layer, distances.lowest(estimate)))) {
+                continue;
+            }
             distances.from(other);
-            if (care != Care.CHOOSY || leadsElsewhere(own, ref, estimate)) {
+            if ((care != Care.CHOOSY || leadsElsewhere(own, ref, estimate))
+                    && VectorLayout.find(own, other) < 0) {
                 float distance = distances.exact(ref, estimate);
                 if (hasRoom(other, layer, distance, care)) {
                     link(ref, other, layer, distance);
@@ -189,6 +192,13 @@ final class VectorGraph {
         return true;
     }
 
+    /// {@return whether an element has no room for a link, and is known to have none that is longer than this}
+    private boolean isFullOfNearer(int ref, int layer, float distance) {
+        long own = layer(ref, layer);
+        return VectorLayout.count(own) >= VectorLayout.room(own)
+                && VectorLayout.farthest(own) <= distance;
+    }
+
     /// {@return whether an element can get a link of this length, if necessary because it gave up another one}
     /// [#distances] must measure from it.
     private boolean hasRoom(int ref, int layer, float distance, Care care) {
@@ -197,7 +207,7 @@ final class VectorGraph {
         if (count < VectorLayout.room(own)) {
             return true;
         }
-        if (care == Care.CHOOSY && VectorLayout.farthest(own) <= distance) {
+        if (care == Care.CHOOSY && isFullOfNearer(ref, layer, distance)) {
             return false;
         }
         int keeps =

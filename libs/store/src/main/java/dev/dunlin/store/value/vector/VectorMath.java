@@ -4,7 +4,6 @@ package dev.dunlin.store.value.vector;
 import static dev.dunlin.formats.rdb.VectorSetFormat.BYTES;
 import static dev.dunlin.formats.rdb.VectorSetFormat.PLAIN;
 import static dev.dunlin.formats.rdb.VectorSetFormat.reductionScale;
-import static dev.dunlin.formats.rdb.VectorSetFormat.reductionWeight;
 
 import dev.dunlin.formats.memory.Memory;
 
@@ -19,6 +18,9 @@ import dev.dunlin.formats.memory.Memory;
 /// Thread: stateless.
 public final class VectorMath {
     static final int BYTE_STEPS = 127;
+
+    /// By the parity of a number of bits.
+    private static final float[] SIGNS = {1, -1};
 
     private VectorMath() {}
 
@@ -104,16 +106,32 @@ public final class VectorMath {
     }
 
     /// Reduces a vector to `dimension` components. Each is the sum of the old ones, half of them negated, in a pattern that
-    /// depends on nothing else.
+    /// depends on nothing else: that of [dev.dunlin.formats.rdb.VectorSetFormat#reductionWeight].
     static float[] reduce(float[] vector, int dimension) {
         float[] reduced = new float[dimension];
         float scale = reductionScale(vector.length);
-        for (int i = 0; i < dimension; i++) {
-            float sum = 0;
+        // Each sum must keep its order, so four are computed at once. Their signs differ only by
+        // the lowest two bits of the input.
+        for (int i = 0; i < dimension; i += 4) {
+            float sum0 = 0;
+            float sum1 = 0;
+            float sum2 = 0;
+            float sum3 = 0;
             for (int j = 0; j < vector.length; j++) {
-                sum += reductionWeight(i, j, scale) * vector[j];
+                float term = SIGNS[Integer.bitCount(i & j) & 1] * scale * vector[j];
+                float odd = SIGNS[j & 1];
+                float turned = term * SIGNS[j >> 1 & 1];
+                sum0 += term;
+                sum1 += term * odd;
+                sum2 += turned;
+                sum3 += turned * odd;
             }
-            reduced[i] = sum;
+            System.arraycopy(
+                    new float[] {sum0, sum1, sum2, sum3},
+                    0,
+                    reduced,
+                    i,
+                    Math.min(4, dimension - i));
         }
         return reduced;
     }

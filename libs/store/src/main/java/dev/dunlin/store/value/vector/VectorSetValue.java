@@ -386,6 +386,10 @@ public final class VectorSetValue extends OpenValue<VectorSetValue> {
         VectorLayout.changed(value());
         database.beforeElementChange(root(), element);
         int before = attributeBytes(element);
+        if (bytes == before) {
+            Memory.copy(attribute, attributeAddress(element), bytes);
+            return;
+        }
         countAttributes((bytes > 0 ? 1 : 0) - (before > 0 ? 1 : 0));
         long entry = allocator.address(element);
         int kept = Entry.valueBytes(entry) - before;

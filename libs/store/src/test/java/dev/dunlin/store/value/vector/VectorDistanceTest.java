@@ -47,6 +47,24 @@ class VectorDistanceTest {
     }
 
     @Test
+    void givenAnyVector_whenReduced_thenEachSumIsAddedUpInOrder() {
+        Seeds.forEach(
+                100,
+                random -> {
+                    float[] vector = new float[1 + random.nextInt(200)];
+                    float[] expected = new float[1 + random.nextInt(40)];
+                    float scale = VectorSetFormat.reductionScale(vector.length);
+                    for (int j = 0; j < vector.length; j++) {
+                        vector[j] = (float) random.nextGaussian();
+                        for (int i = 0; i < expected.length; i++) {
+                            expected[i] += VectorSetFormat.reductionWeight(i, j, scale) * vector[j];
+                        }
+                    }
+                    assertThat(VectorMath.reduce(vector, expected.length)).isEqualTo(expected);
+                });
+    }
+
+    @Test
     void givenAnyBytes_whenMeasured_thenEachComponentCounts() {
         Seeds.forEach(
                 300,
