@@ -9,8 +9,6 @@ import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.value.vector.VectorSetValue;
-import java.util.Comparator;
-import java.util.PriorityQueue;
 
 /// `VRANGE key start end [count]`: the names of a vector set in a range, in the order of their bytes.
 ///
@@ -61,26 +59,77 @@ final class VrangeCommand {
         VectorSetValue set = VectorSetCommands.open(ctx, args, ref);
         long wanted = count < 0 ? set.size() : Math.min(count, set.size());
         HeapRoom.require(wanted * HeapRoom.ELEMENT_BYTES);
-        Comparator<Integer> byName =
-                (left, right) ->
-                        Memory.compare(
-                                set.nameAddress(left),
-                                set.nameBytes(left),
-                                set.nameAddress(right),
-                                set.nameBytes(right));
-        var lowest = new PriorityQueue<>(byName.reversed());
+        var lowest = new Lowest(set, (int) wanted);
         set.forEach(element -> {
-            if (start.admits(set, element, 1) && end.admits(set, element, -1)) {
+            if (start.admits(set, element, 1)
+                    && lowest.wants(element)
+                    && end.admits(set, element, -1)) {
                 lowest.add(element);
-                if (lowest.size() > wanted) {
-                    lowest.remove();
-                }
             }
         });
-        reply.array(lowest.size());
-        lowest.stream()
-                .sorted(byName)
-                .forEachOrdered(
-                        element -> reply.bulk(set.nameAddress(element), set.nameBytes(element)));
+        reply.array(lowest.size);
+        lowest.sort();
+        for (int i = 0; i < lowest.size; i++) {
+            reply.bulk(set.nameAddress(lowest.heap[i]), set.nameBytes(lowest.heap[i]));
+        }
+    }
+
+    /// The elements with the lowest names so far, in a heap with the highest of them on top.
+    private static final class Lowest {
+        private final VectorSetValue set;
+        private final int[] heap;
+        private int size;
+
+        Lowest(VectorSetValue set, int wanted) {
+            this.set = set;
+            this.heap = new int[wanted];
+        }
+
+        boolean wants(int element) {
+            return size < heap.length || (size > 0 && isBefore(element, heap[0]));
+        }
+
+        void add(int element) {
+            if (size == heap.length) {
+                sink(element, size);
+                return;
+            }
+            int at = size++;
+            for (; at > 0 && isBefore(heap[(at - 1) / 2], element); at = (at - 1) / 2) {
+                heap[at] = heap[(at - 1) / 2];
+            }
+            heap[at] = element;
+        }
+
+        /// Turns the heap into a list in ascending order.
+        void sort() {
+            for (int end = size - 1; end > 0; end--) {
+                int moved = heap[end];
+                heap[end] = heap[0];
+                sink(moved, end);
+            }
+        }
+
+        /// Replaces the top of the heap that ends at `end`.
+        private void sink(int element, int end) {
+            int at = 0;
+            for (int child = 1; child < end; at = child, child = 2 * at + 1) {
+                child += child + 1 < end && isBefore(heap[child], heap[child + 1]) ? 1 : 0;
+                if (isBefore(heap[child], element)) {
+                    break;
+                }
+                heap[at] = heap[child];
+            }
+            heap[at] = element;
+        }
+
+        private boolean isBefore(int left, int right) {
+            return Memory.compare(
+                            set.nameAddress(left),
+                            set.nameBytes(left),
+                            set.nameAddress(right),
+                            set.nameBytes(right))
+                    < 0;
+        }
     }
 }
