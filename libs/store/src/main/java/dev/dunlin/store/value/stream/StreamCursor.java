@@ -66,8 +66,10 @@ public final class StreamCursor {
         int start = floor(stream, first);
         enter(start == Allocator.NULL ? NodeChain.first(stream) : start);
         boundary = firstEntry;
-        if (start != Allocator.NULL && start == NodeChain.last(stream)) {
-            seekFromEnd();
+        if (start != Allocator.NULL
+                && first.comparedTo(StreamNode.ms(content), StreamNode.seq(content)) > 0) {
+            // Entries are passed faster backwards, and consumers that keep up want the last few.
+            boundary = StreamEntry.seekBack(content, firstEntry, end, first);
         }
         return this;
     }
@@ -90,18 +92,6 @@ public final class StreamCursor {
             forward(stream, from, to);
         }
         return next();
-    }
-
-    /// Consumers that keep up want the last few entries.
-    private void seekFromEnd() {
-        boundary = end;
-        while (boundary > firstEntry) {
-            show(entry.readBefore(content, boundary));
-            if (isBeforeStart()) {
-                return;
-            }
-            boundary = entry.start();
-        }
     }
 
     /// Goes to the last entry of a range. Both ends are inclusive.

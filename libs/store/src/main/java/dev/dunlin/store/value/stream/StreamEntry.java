@@ -53,8 +53,41 @@ final class StreamEntry {
 
     /// Reads the entry that ends at `end`.
     StreamEntry readBefore(long ofNode, int end) {
+        return read(ofNode, startBefore(ofNode, end));
+    }
+
+    /// {@return the position of the entry that ends at `end`}
+    static int startBefore(long ofNode, int end) {
         int bytes = (int) ListpackEncoding.readBacklen(ofNode + end - 1);
-        return read(ofNode, end - ListpackElements.backlenBytes(bytes) - bytes);
+        return end - ListpackElements.backlenBytes(bytes) - bytes;
+    }
+
+    /// {@return the position of the first entry whose id is not below `id`, or `end`} It reads as little of the others as it can.
+    ///
+    /// @param id above that of the node
+    static int seekBack(long ofNode, int first, int end, StreamId id) {
+        long msDelta = id.ms() - StreamNode.ms(ofNode);
+        long seqBase = msDelta == 0 ? StreamNode.seq(ofNode) : 0;
+        int found = end;
+        while (found > first) {
+            int at = startBefore(ofNode, found);
+            int order = Long.compareUnsigned(Pack.integer(ofNode, at + 1), msDelta);
+            if (order == 0) {
+                order =
+                        Long.compareUnsigned(
+                                seqBase + Pack.integer(ofNode, Pack.next(ofNode, at + 1)),
+                                id.seq());
+            }
+            if (order < 0) {
+                break;
+            }
+            found = at;
+        }
+        return found;
+    }
+
+    static boolean isDeleted(long ofNode, int at) {
+        return (Memory.getByte(ofNode + at) & DELETED_FLAG) != 0;
     }
 
     /// Describes a new entry of a node.

@@ -25,6 +25,9 @@ final class StreamNodes {
     /// What a node with one entry needs at most besides its header and texts.
     private static final int FIRST_FRAME_BYTES = 13;
 
+    /// About how many entries can be passed backwards in the time that one takes forwards.
+    private static final int BACKWARD_SPEEDUP = 4;
+
     private final Allocator allocator;
     private final NodeChain chains;
     private final IdTree trees;
@@ -57,6 +60,34 @@ final class StreamNodes {
     StreamId lastId(int node, StreamId target) {
         entry.readBefore(chains.content(node), chains.bytes(node));
         return target.set(entry.ms(), entry.seq());
+    }
+
+    /// Finds the id of the first entry of a node that is not deleted; there must be one.
+    StreamId firstId(int node, StreamId target) {
+        entry.read(chains.content(node), firstLive(node));
+        return target.set(entry.ms(), entry.seq());
+    }
+
+    /// {@return the position of the first entry that is not deleted, or the end of the node}
+    ///
+    /// Trimming leaves deleted entries at the start. Going backwards reads only two bytes of each entry, so it is the shorter way
+    /// unless few are deleted.
+    private int firstLive(int node) {
+        long content = chains.content(node);
+        int live = StreamNode.live(content);
+        if (live <= BACKWARD_SPEEDUP * (long) StreamNode.deleted(content)) {
+            int at = chains.bytes(node);
+            while (live > 0) {
+                at = StreamEntry.startBefore(content, at);
+                live -= StreamEntry.isDeleted(content, at) ? 0 : 1;
+            }
+            return at;
+        }
+        int at = StreamNode.firstEntry(content);
+        while (StreamEntry.isDeleted(content, at)) {
+            at = entry.read(content, at).end();
+        }
+        return at;
     }
 
     // Adding
@@ -201,7 +232,7 @@ final class StreamNodes {
     long deleteFirst(long stream, int inNode, long entries, StreamId before) {
         int node = inNode;
         long deleted = 0;
-        for (int at = StreamNode.firstEntry(chains.content(node));
+        for (int at = firstLive(node);
                 deleted < entries && at < chains.bytes(node);
                 at = entry.end()) {
             entry.read(chains.content(node), at);

@@ -339,11 +339,12 @@ public final class StreamValue extends OpenValue<StreamValue> {
 
     /// Updates the id of the first entry after entries were deleted.
     public void findFirstId() {
-        id(StreamLayout.FIRST_ID, 0, 0);
-        if (length() > 0) {
-            edge(ownCursor.forward(address(), min, max), wanted);
-            id(StreamLayout.FIRST_ID, wanted.ms(), wanted.seq());
+        int node = NodeChain.first(address());
+        while (node != Allocator.NULL && nodes.live(node) == 0) {
+            node = chains.next(node);
         }
+        StreamId first = node == Allocator.NULL ? min : nodes.firstId(node, wanted);
+        id(StreamLayout.FIRST_ID, first.ms(), first.seq());
     }
 
     /// Removes entries from the start, until `lengthMax` are left.
