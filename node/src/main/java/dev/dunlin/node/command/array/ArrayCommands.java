@@ -56,10 +56,7 @@ public final class ArrayCommands {
         long first = ArrayArgs.index(args, 2);
         CommandException.check(fits(first, args.count() - 3), INDEX_OVERFLOW);
         ArrayValue array = writeOrCreate(ctx, args);
-        long added = 0;
-        for (int i = 3; i < args.count(); i++) {
-            added += array.set(first + i - 3, args.address(i), args.bytes(i)) ? 1 : 0;
-        }
+        long added = array.setAll(first, args, 3, args.count());
         ctx.changed(args, 1, args.count() - 3L);
         reply.integer(added);
     }
@@ -95,10 +92,8 @@ public final class ArrayCommands {
         ArrayValue array = writeOrCreate(ctx, args);
         long index = array.nextInsertion();
         CommandException.check(fits(index, args.count() - 2), INSERT_OVERFLOW);
-        for (int i = 2; i < args.count(); i++) {
-            array.set(index++, args.address(i), args.bytes(i));
-        }
-        inserted(ctx, args, array, index, args.count() - 2, reply);
+        array.setAll(index, args, 2, args.count());
+        inserted(ctx, args, array, index + args.count() - 2, args.count() - 2, reply);
     }
 
     private static void arring(CommandContext ctx, Args args, ReplyWriter reply) {

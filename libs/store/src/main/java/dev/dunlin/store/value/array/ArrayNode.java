@@ -97,20 +97,27 @@ public final class ArrayNode {
         Memory.putShort(content + COUNT, (short) 0);
     }
 
-    /// Removes `removed` elements at a position, and makes room for one there if `valueBytes` is not negative. The caller then copies its value in.
+    /// Removes `removed` elements at a position, and makes room for `added` ones there. The caller then [#put]s them.
     ///
     /// @param to receives the changed content; it is `from`, or does not overlap it
-    /// @param index of the new element
+    /// @param index of the first new element
+    /// @param valueBytes of all new elements
     static void splice(
-            long from, int bytes, long to, int position, int removed, long index, int valueBytes) {
+            long from,
+            int bytes,
+            long to,
+            int position,
+            int removed,
+            int added,
+            long index,
+            int valueBytes) {
         int count = count(from);
-        int added = valueBytes < 0 ? 0 : 1;
         int newCount = count - removed + added;
         int start = start(from, bytes, position);
         int end = start(from, bytes, position + removed);
-        int growth = Math.max(0, valueBytes) - (end - start);
+        int growth = valueBytes - (end - start);
         long oldFirst = ArrayLayout.firstIndex(from);
-        long first = position > 0 ? oldFirst : added == 1 ? index : index(from, removed);
+        long first = position > 0 ? oldFirst : added > 0 ? index : index(from, removed);
 
         // The rows after the position and the values before it are one piece. The values after it
         // are another.
@@ -129,19 +136,22 @@ public final class ArrayNode {
 
         Memory.putLong(to, first);
         Memory.putShort(to + COUNT, (short) newCount);
-        if (added == 1) {
-            putRow(to, position, (int) (index - first), start);
-        }
         if (growth != 0 || first != oldFirst) {
-            for (int i = position + added; i < newCount; i++) {
-                long row = row(to, i);
-                putRow(
-                        to,
-                        i,
-                        unsigned(row) + (int) (oldFirst - first),
-                        unsigned(row + START) + growth);
+            // Both halves of a row stay in their range, so one addition changes them.
+            int change = (growth << 16) + (int) (oldFirst - first);
+            long rows = row(to, position + added);
+            for (int i = 0; i < Math.min(newCount - position - added, ELEMENTS_MAX); i++) {
+                Memory.putInt(rows + 4L * i, Memory.getInt(rows + 4L * i) + change);
             }
         }
+    }
+
+    /// Writes a value for which [#splice] has made room, behind the one before it.
+    ///
+    /// @param start see [#start]
+    static void put(long content, int position, long index, int start, long value, int bytes) {
+        putRow(content, position, (int) (index - ArrayLayout.firstIndex(content)), start);
+        Memory.copy(value, row(content, count(content)) + start, bytes);
     }
 
     private static void move(long from, long to, long bytes) {

@@ -8,6 +8,7 @@ import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.NodeChain;
 import dev.dunlin.store.offheap.OrderedTree.Tie;
+import dev.dunlin.store.value.stream.Texts;
 
 /// Adds elements to the nodes of an array and removes them, and keeps the chain and the tree of [ArrayLayout] in step.
 ///
@@ -15,8 +16,6 @@ import dev.dunlin.store.offheap.OrderedTree.Tie;
 ///
 /// Thread: owned by the node's loop.
 final class ArrayNodes {
-    private static final int NO_VALUE = -1;
-
     private final NodeChain chains;
     private final IdTree trees;
 
@@ -58,6 +57,51 @@ final class ArrayNodes {
         return false;
     }
 
+    /// Adds values behind an element, as far as their indexes are free and its node has room. That moves its other values only once.
+    ///
+    /// @param index of the first new element; the one before it has an element
+    /// @param first the number of its value in `values`
+    /// @param end the number behind the last value
+    /// @return how many were added
+    int extend(long array, long index, Texts values, int first, int end) {
+        int node = floor(array, index - 1);
+        int position = ArrayNode.search(chains.content(node), index - 1) + 1;
+        long most = Math.min(end - first, ArrayNode.ELEMENTS_MAX - count(node));
+        most = Math.min(most, ArrayNode.SPAN_MAX + 1 - (index - firstIndex(node)));
+        long free = indexFrom(node, position) - index;
+        most = Long.compareUnsigned(free, most) < 0 ? free : most;
+        int room = ArrayNode.VALUE_BYTES_MAX - valueBytes(node);
+        int added = 0;
+        int bytes = 0;
+        while (added < most && values.bytes(first + added) <= room - bytes) {
+            bytes += values.bytes(first + added++);
+        }
+        if (added > 0) {
+            int start = ArrayNode.start(chains.content(node), chains.bytes(node), position);
+            long content = chains.content(change(array, node, position, 0, added, index, bytes));
+            for (int i = 0; i < added; start += values.bytes(first + i++)) {
+                ArrayNode.put(
+                        content,
+                        position + i,
+                        index + i,
+                        start,
+                        values.address(first + i),
+                        values.bytes(first + i));
+            }
+        }
+        return added;
+    }
+
+    /// {@return the index of the first element from a position on, which may be in the next node; or one above all indexes}
+    private long indexFrom(int node, int position) {
+        if (position < count(node)) {
+            return ArrayNode.index(chains.content(node), position);
+        }
+        return chains.next(node) == Allocator.NULL
+                ? ArrayValue.INDEX_MAX + 1
+                : firstIndex(chains.next(node));
+    }
+
     /// @param node the result of [#floor]
     private void insert(long array, int node, int position, long index, long value, int bytes) {
         if (node != Allocator.NULL && hasRoom(node, index, bytes)) {
@@ -92,30 +136,31 @@ final class ArrayNodes {
         int node = chains.allocate(0, contentBytes);
         long content = chains.content(node);
         ArrayNode.writeEmpty(content, index);
-        ArrayNode.splice(content, ArrayNode.HEADER_BYTES, content, 0, 0, index, bytes);
-        Memory.copy(value, ArrayNode.value(content, 0), bytes);
+        ArrayNode.splice(content, ArrayNode.HEADER_BYTES, content, 0, 0, 1, index, bytes);
+        ArrayNode.put(content, 0, index, 0, value, bytes);
         chains.bytes(node, contentBytes);
         return node;
     }
 
     /// Moves the elements from a position on into a new node.
     private void split(long array, int node, int position) {
-        int right = chains.allocate(0, splicedBytes(node, 0, position, NO_VALUE));
-        splice(node, right, 0, position, 0, NO_VALUE);
+        int right = chains.allocate(0, splicedBytes(node, 0, position, 0, 0));
+        splice(node, right, 0, position, 0, 0, 0);
         link(array, node, right);
         remove(array, node, position, count(node) - position);
     }
 
     private void put(
             long array, int node, int position, int removed, long index, long value, int bytes) {
-        int changed = change(array, node, position, removed, index, bytes);
-        Memory.copy(value, ArrayNode.value(chains.content(changed), position), bytes);
+        int start = ArrayNode.start(chains.content(node), chains.bytes(node), position);
+        int changed = change(array, node, position, removed, 1, index, bytes);
+        ArrayNode.put(chains.content(changed), position, index, start, value, bytes);
     }
 
     /// Removes `elements` elements of a node, from a position on.
     void remove(long array, int node, int position, int elements) {
         if (elements < count(node)) {
-            change(array, node, position, elements, 0, NO_VALUE);
+            change(array, node, position, elements, 0, 0, 0);
             return;
         }
         int indexed = node == NodeChain.first(array) ? chains.next(node) : node;
@@ -127,8 +172,14 @@ final class ArrayNodes {
 
     /// {@return the node after [ArrayNode#splice]; it may be another one}
     private int change(
-            long array, int node, int position, int removed, long index, int valueBytes) {
-        int bytes = splicedBytes(node, position, removed, valueBytes);
+            long array,
+            int node,
+            int position,
+            int removed,
+            int added,
+            long index,
+            int valueBytes) {
+        int bytes = splicedBytes(node, position, removed, added, valueBytes);
         long capacity = chains.capacity(node);
         boolean inPlace =
                 !chains.isPinned(node)
@@ -136,7 +187,7 @@ final class ArrayNodes {
                         && (bytes >= capacity / 2 || chains.capacityFor(bytes) == capacity);
         int changed = inPlace ? node : chains.allocate(0, bytes);
         long firstBefore = firstIndex(node);
-        splice(node, changed, position, removed, index, valueBytes);
+        splice(node, changed, position, removed, added, index, valueBytes);
         if (!inPlace) {
             chains.replace(array, node, changed);
         }
@@ -153,29 +204,34 @@ final class ArrayNodes {
     }
 
     private void splice(
-            int node, int target, int position, int removed, long index, int valueBytes) {
-        int bytes = splicedBytes(node, position, removed, valueBytes);
+            int node,
+            int target,
+            int position,
+            int removed,
+            int added,
+            long index,
+            int valueBytes) {
+        int bytes = splicedBytes(node, position, removed, added, valueBytes);
         ArrayNode.splice(
                 chains.content(node),
                 chains.bytes(node),
                 chains.content(target),
                 position,
                 removed,
+                added,
                 index,
                 valueBytes);
         chains.bytes(target, bytes);
     }
 
-    private int splicedBytes(int node, int position, int removed, int valueBytes) {
+    private int splicedBytes(int node, int position, int removed, int added, int valueBytes) {
         long content = chains.content(node);
         int bytes = chains.bytes(node);
         int removedBytes =
                 removed * ArrayNode.ROW_BYTES
                         + ArrayNode.start(content, bytes, position + removed)
                         - ArrayNode.start(content, bytes, position);
-        return bytes
-                - removedBytes
-                + (valueBytes == NO_VALUE ? 0 : ArrayNode.ROW_BYTES + valueBytes);
+        return bytes - removedBytes + added * ArrayNode.ROW_BYTES + valueBytes;
     }
 
     /// Appends a copy of another array's node.

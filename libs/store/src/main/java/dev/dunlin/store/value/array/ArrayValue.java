@@ -10,6 +10,7 @@ import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.NativeCopy;
 import dev.dunlin.store.offheap.NodeChain;
 import dev.dunlin.store.value.collection.OpenValue;
+import dev.dunlin.store.value.stream.Texts;
 import org.jspecify.annotations.Nullable;
 
 /// An array in the keyspace. [ArrayLayout] describes its parts, [ArrayNode] its elements. All indexes and lengths are unsigned.
@@ -124,6 +125,25 @@ public final class ArrayValue extends OpenValue<ArrayValue> {
         return set(value(), index, address, bytes);
     }
 
+    /// Stores the values with the numbers from `first` to before `end` at indexes that follow each other.
+    ///
+    /// @return how many of the indexes had no element
+    public long setAll(long index, Texts values, int first, int end) {
+        long before = count();
+        for (int i = first; i < end; ) {
+            boolean fresh = set(index + i - first, values.address(i), values.bytes(i));
+            i++;
+            if (fresh && i < end) {
+                int added = nodes.extend(value(), index + i - first, values, i, end);
+                addToCount(value(), added);
+                for (int stop = i + added; i < stop; i++) {
+                    observer().arraySet(index + i - first, values.address(i), values.bytes(i));
+                }
+            }
+        }
+        return count() - before;
+    }
+
     private boolean set(long array, long index, long address, int bytes) {
         boolean fresh = nodes.set(array, index, address, bytes);
         if (fresh) {
@@ -147,9 +167,13 @@ public final class ArrayValue extends OpenValue<ArrayValue> {
     /// @return how many there were
     public long remove(long low, long high) {
         long removed = 0;
-        while (range(low, high).next()) {
+        boolean more = true;
+        while (more && range(low, high).next()) {
             database.beforeChange(ref);
             int elements = countUpTo(cursor.node(), high) - cursor.position();
+            more =
+                    Long.compareUnsigned(ArrayNode.lastIndex(chains.content(cursor.node())), high)
+                            < 0;
             nodes.remove(value(), cursor.node(), cursor.position(), elements);
             removed += elements;
         }
