@@ -2,11 +2,10 @@
 package dev.dunlin.node.command.array;
 
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.array.RegexFilter.Ends;
 import dev.dunlin.node.resp.RespError;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Map;
 
 /// Translates a regular expression of ARGREP for RE2/J, which matches in linear time.
@@ -42,10 +41,11 @@ final class RegexSyntax {
     /// A translated expression, or a part of it.
     ///
     /// @param text in the syntax of RE2/J
-    /// @param required every match has a byte of each of these sets, in this order
-    record Part(String text, long size, List<BitSet> required) {
+    /// @param ends what it is in the [RegexFilter]
+    record Part(String text, long size, Ends ends) {
+        /// A part that takes no byte.
         Part(String text, long size) {
-            this(text, size, List.of());
+            this(text, size, Ends.EMPTY);
         }
 
         Part {
@@ -59,36 +59,39 @@ final class RegexSyntax {
     }
 
     private final String source;
+    private final RegexFilter filter;
     private int at;
     private boolean ignoreCase;
     private boolean quoting;
     private int depth;
 
-    private RegexSyntax(String source, boolean ignoreCase) {
+    private RegexSyntax(String source, boolean ignoreCase, RegexFilter filter) {
         this.source = source;
+        this.filter = filter;
         this.ignoreCase = ignoreCase;
     }
 
     /// @param source one char for each byte
+    /// @param filter a new one, which gets the places of the expression
     /// @throws CommandException when it is invalid
-    static Part toRe2(String source, boolean ignoreCase) {
-        return new RegexSyntax(source, ignoreCase).alternatives();
+    static Part toRe2(String source, boolean ignoreCase, RegexFilter filter) {
+        return new RegexSyntax(source, ignoreCase, filter).alternatives();
     }
 
     private Part alternatives() {
         var text = new StringBuilder();
         long size = 0;
-        List<BitSet> required = new ArrayList<>();
-        boolean branches = false;
+        Ends earlier = Ends.NOTHING;
+        Ends current = Ends.EMPTY;
         while (peek() != END && (quoting || depth == 0 || peek() != ')')) {
             boolean branch = !quoting && take("|");
             Part part = branch ? new Part("|", 1) : repeated(atom());
-            branches |= branch;
-            required.addAll(part.required);
+            earlier = branch ? earlier.or(current) : earlier;
+            current = branch ? Ends.EMPTY : filter.sequence(current, part.ends);
             text.append(part.text);
             size += part.size;
         }
-        return new Part(text.toString(), size, branches ? List.of() : required);
+        return new Part(text.toString(), size, earlier.or(current));
     }
 
     private Part atom() {
@@ -104,8 +107,8 @@ final class RegexSyntax {
             case '[' -> bracket();
             case '\\' -> escaped();
             case '.' -> set(new BitSet(), true);
-            case '^' -> new Part("\\A", 1);
-            case '$' -> new Part("\\z", 1);
+            case '^' -> new Part("\\A", 1, filter.start());
+            case '$' -> new Part("\\z", 1, filter.end());
             default -> literal(c);
         };
     }
@@ -125,7 +128,7 @@ final class RegexSyntax {
             // Without a colon, they apply to the rest of the enclosing group.
             Part rest = alternatives();
             ignoreCase = before;
-            return new Part("(?:" + rest.text + ")", rest.size, rest.required);
+            return new Part("(?:" + rest.text + ")", rest.size, rest.ends);
         }
         depth++;
         Part inner = alternatives();
@@ -134,7 +137,7 @@ final class RegexSyntax {
         }
         depth--;
         ignoreCase = before;
-        return new Part("(?:" + inner.text + ")", inner.size + 1, inner.required);
+        return new Part("(?:" + inner.text + ")", inner.size + 1, inner.ends);
     }
 
     /// Reads what follows `(?`. The flags `r` and `U` only choose between matches.
@@ -196,7 +199,9 @@ final class RegexSyntax {
             throw invalid("Missing '}'");
         }
         // A byte that is named by its number has no other case.
-        return new Part("\\x{" + Integer.toHexString(value) + "}", 1);
+        var members = new BitSet();
+        members.set(value);
+        return new Part("\\x{" + Integer.toHexString(value) + "}", 1, filter.anyOf(members));
     }
 
     /// A backslash has no special meaning in brackets.
@@ -252,7 +257,7 @@ final class RegexSyntax {
                             : new Part(
                                     "(?:" + part.text + ")" + (char) operator,
                                     part.size + 1,
-                                    operator == '+' ? part.required : List.of());
+                                    filter.repetition(part.ends, operator != '+', operator != '?'));
             // A question mark asks for the shortest match, which makes no difference here.
             if (!take("?") && (peek() == '*' || peek() == '+')) {
                 throw invalid("Invalid use of repetition operators");
@@ -281,7 +286,7 @@ final class RegexSyntax {
         return new Part(
                 "(?:" + part.text + "){" + counts + "}",
                 (part.size + 1) * Math.max(1, Math.max(min, max)),
-                min > 0 ? part.required : List.of());
+                filter.repetition(part.ends, min <= 0, max == END || max > 1));
     }
 
     /// {@return the next decimal number, at most one above [#REPEAT_MAX], or [#END] if there is none}
@@ -333,7 +338,7 @@ final class RegexSyntax {
                     .append('}');
             from = members.nextSetBit(end);
         }
-        return new Part(text.append(']').toString(), 1, List.of(members));
+        return new Part(text.append(']').toString(), 1, filter.anyOf(members));
     }
 
     private int peek() {

@@ -11,8 +11,6 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.resp.RespError;
-import java.util.BitSet;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the predicates of ARGREP. Letters are those of ASCII.
@@ -34,7 +32,11 @@ final class TextPredicates {
     }
 
     private record Regex(
-            String source, boolean ignoreCase, Pattern compiled, List<BitSet> required) {}
+            String source,
+            boolean ignoreCase,
+            Pattern compiled,
+            RegexFilter filter,
+            RegexFilter.Ends whole) {}
 
     private @Nullable Regex last;
 
@@ -86,31 +88,23 @@ final class TextPredicates {
         Regex regex = last;
         if (regex == null || !regex.source.equals(source) || regex.ignoreCase != ignoreCase) {
             HeapRoom.require(REGEX_HEAP_BYTES);
-            RegexSyntax.Part translated = RegexSyntax.toRe2(source, ignoreCase);
+            var filter = new RegexFilter();
+            RegexSyntax.Part translated = RegexSyntax.toRe2(source, ignoreCase, filter);
             regex =
                     new Regex(
                             source,
                             ignoreCase,
                             Pattern.compile(translated.text()),
-                            translated.required());
+                            filter,
+                            translated.ends());
             last = regex;
         }
         Matcher matcher = regex.compiled.matcher("");
-        BitSet[] required = regex.required.toArray(BitSet[]::new);
+        RegexFilter filter = regex.filter;
+        RegexFilter.Ends whole = regex.whole;
         return (address, bytes) ->
-                hasInOrder(required, address, bytes)
+                filter.mayMatch(whole, address, bytes)
                         && matcher.reset(new NativeText(address, bytes)).find();
-    }
-
-    /// Excludes most texts in one pass, which is much cheaper than the matcher.
-    private static boolean hasInOrder(BitSet[] required, long address, int bytes) {
-        int found = 0;
-        for (int i = 0; i < bytes && found < required.length; i++) {
-            if (required[found].get(Memory.getByte(address + i) & 0xFF)) {
-                found++;
-            }
-        }
-        return found == required.length;
     }
 
     /// Bytes in native memory, one char for each.
