@@ -35,7 +35,13 @@ public enum CommandGenerator implements Family {
                         words(
                                 "SET",
                                 key(r),
-                                pick(r, "abcabdab", "xxabyyabdzz", "ohmytext", "mynewtext"));
+                                pick(
+                                        r,
+                                        "abcabdab",
+                                        "xxabyyabdzz",
+                                        "ohmytext",
+                                        "mynewtext",
+                                        longText(r)));
                 case 24 -> words("OBJECT", pick(r, "ENCODING", "REFCOUNT", "IDLETIME"), key(r));
                 case 25 -> words("DEL", key(r));
                 case 26 -> words(pick(r, "TTL", "PTTL", "EXPIRETIME"), key(r));
@@ -622,6 +628,11 @@ public enum CommandGenerator implements Family {
                         words("PXAT", unixMilliseconds(r)),
                         words("KEEPTTL"),
                         words("bad")));
+    }
+
+    /// LCS takes 64 bytes at a time.
+    private static String longText(Random r) {
+        return String.join("", many(r, 260, () -> pick(r, "a", "b", "c", "\u00e9")));
     }
 
     static List<String> lcsOptions(Random r) {

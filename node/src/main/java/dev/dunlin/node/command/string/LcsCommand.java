@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /// LCS: `LCS key1 key2 [LEN] [IDX] [MINMATCHLEN n] [WITHMATCHLEN]`, the longest common subsequence of two strings.
 ///
-/// Finding the length takes only one row of the table. Finding the subsequence itself takes one bit for each pair of
-/// prefixes, where Redis needs four bytes.
+/// The table of lengths for all pairs of prefixes is kept as one bit for each pair, where Redis needs four bytes: whether the length
+/// grows with the last byte of `b`. That way, one addition computes 64 columns of a row (Crochemore, Iliopoulos, Pinzon and Reid, 2001).
 final class LcsCommand {
     private record Text(long address, int bytes) {
         byte at(int index) {
@@ -37,17 +37,17 @@ final class LcsCommand {
     private final Text a;
     private final Text b;
 
-    /// For each pair of prefixes, whether dropping the last byte of `a` leaves a longer solution than dropping that of `b`.
-    private final long[] shortenA;
+    /// For each pair of prefixes, whether dropping the last byte of `b` leaves a shorter solution.
+    private final long[] grows;
 
     private int length;
 
     private LcsCommand(Text a, Text b, boolean needsPath) {
         this.a = a;
         this.b = b;
-        long cells = needsPath ? (long) (a.bytes + 1) * (b.bytes + 1) : 0;
-        HeapRoom.require(cells / Byte.SIZE + (b.bytes + 1L) * Integer.BYTES);
-        this.shortenA = new long[(int) ((cells + 63) / 64)];
+        long cells = needsPath ? (long) a.bytes * b.bytes : 0;
+        HeapRoom.require((cells + a.bytes) / Byte.SIZE);
+        this.grows = new long[(int) (cells / Long.SIZE) + 2];
     }
 
     static void lcs(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -107,31 +107,40 @@ final class LcsCommand {
                 : null;
     }
 
+    /// Goes through the table in strips of 64 columns, so that the positions of each byte in `b` take only a word.
     private void solve(boolean keepsPath) {
-        int[] row = new int[b.bytes + 1];
-        for (int i = 1; i <= a.bytes; i++) {
-            int diagonal = 0;
-            byte ofA = a.at(i - 1);
-            for (int j = 1; j <= b.bytes; j++) {
-                int above = row[j];
-                int left = row[j - 1];
-                if (ofA == b.at(j - 1)) {
-                    row[j] = diagonal + 1;
-                } else {
-                    row[j] = Math.max(above, left);
-                    if (keepsPath && above > left) {
-                        long cell = cell(i, j);
-                        shortenA[(int) (cell >>> 6)] |= 1L << cell;
-                    }
+        long[] positions = new long[256];
+        long[] carries = new long[Math.ceilDiv(a.bytes, Long.SIZE)];
+        for (int from = 0, columns; from < b.bytes; from += columns) {
+            columns = Math.min(b.bytes - from, Long.SIZE);
+            for (int j = 0; j < columns; j++) {
+                positions[b.at(from + j) & 0xFF] |= 1L << j;
+            }
+            // Columns behind the end of `b` match nothing, so they stay flat.
+            long flat = -1;
+            for (int i = 0; i < a.bytes; i++) {
+                long matched = flat & positions[a.at(i) & 0xFF];
+                long carryIn = carries[i >>> 6] >>> i & 1;
+                long sum = flat + matched + carryIn;
+                long carryOut = (matched | (flat & ~sum)) >>> 63;
+                carries[i >>> 6] ^= (carryIn ^ carryOut) << i;
+                flat = sum | (flat ^ matched);
+                if (keepsPath) {
+                    long cell = cell(i, from);
+                    grows[(int) (cell >>> 6)] |= ~flat << cell;
+                    grows[(int) (cell >>> 6) + 1] |= ~flat >>> 1 >>> ~cell;
                 }
-                diagonal = above;
+            }
+            length += Long.bitCount(~flat);
+            for (int j = 0; j < columns; j++) {
+                positions[b.at(from + j) & 0xFF] = 0;
             }
         }
-        length = row[b.bytes];
     }
 
+    /// {@return the bit for the prefixes that end with these positions}
     private long cell(int i, int j) {
-        return (long) i * (b.bytes + 1) + j;
+        return (long) i * b.bytes + j;
     }
 
     /// {@return the matching ranges of the solution, the last one first, split as in Redis}
@@ -151,8 +160,8 @@ final class LcsCommand {
                                 : new Match(i, open.lastA, j, open.lastB);
                 ends = i == 0 || j == 0;
             } else {
-                long cell = cell(i, j);
-                if ((shortenA[(int) (cell >>> 6)] & 1L << cell) != 0) {
+                long cell = cell(i - 1, j - 1);
+                if ((grows[(int) (cell >>> 6)] & 1L << cell) != 0) {
                     i--;
                 } else {
                     j--;
