@@ -3,7 +3,6 @@ package dev.dunlin.node.command.support;
 
 import dev.dunlin.node.resp.ReplyWriter;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /// Steps through the elements of a collection: the part that HSCAN, SSCAN and ZSCAN share.
 ///
@@ -32,38 +31,6 @@ public interface ElementScan<T> {
                             });
         } while (cursor != 0 && --buckets > 0 && seen[0] < count);
         return cursor;
-    }
-
-    /// Replies with the elements that match. For each, `writer` writes `each` replies, such as a field and its value.
-    default void replyPairs(
-            long cursor,
-            int each,
-            ScanOptions options,
-            Predicate<T> matches,
-            Consumer<T> writer,
-            ReplyWriter reply) {
-        // The first pass counts, the second one replies; nothing changes in between.
-        var matching = new int[1];
-        long next =
-                visit(
-                        cursor,
-                        options.count(),
-                        element -> {
-                            if (matches.test(element)) {
-                                matching[0]++;
-                            }
-                        });
-        reply.array(2);
-        reply.bulk(Long.toUnsignedString(next));
-        reply.array((long) matching[0] * each);
-        visit(
-                cursor,
-                options.count(),
-                element -> {
-                    if (matches.test(element)) {
-                        writer.accept(element);
-                    }
-                });
     }
 
     /// Replies as for a key that does not exist.
