@@ -52,6 +52,19 @@ class MemoryTest {
     }
 
     @Test
+    void givenAnyLength_whenFilled_thenOnlyItsBytesChange() {
+        byte[] model = new byte[BYTES];
+        for (int length = LONGEST; length >= 0; length--) {
+            Memory.fill(region.address() + SOURCE, length, (byte) (length + 1));
+
+            Arrays.fill(model, SOURCE, SOURCE + length, (byte) (length + 1));
+            byte[] found = new byte[BYTES];
+            Memory.copyOut(region.address(), found, 0, BYTES);
+            assertThat(found).as("%d bytes", length).isEqualTo(model);
+        }
+    }
+
+    @Test
     void givenAnArrayOfAnyLength_whenCopiedIn_thenOnlyItsBytesChange() {
         byte[] source = new byte[BYTES];
         new Random(1).nextBytes(source);

@@ -21,7 +21,6 @@ import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.Database;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;
-import dev.dunlin.store.offheap.Zeros;
 import dev.dunlin.store.value.string.Bitmap;
 import java.util.List;
 
@@ -217,7 +216,7 @@ public final class BitmapCommands {
             Entry.kind(ctx.entry(target), ValueKind.STRING_RAW);
         }
         if (wanted > oldBytes) {
-            Zeros.fill(Entry.value(ctx.entry(target)) + oldBytes, wanted - oldBytes);
+            Memory.fill(Entry.value(ctx.entry(target)) + oldBytes, wanted - oldBytes, (byte) 0);
         }
         return target;
     }

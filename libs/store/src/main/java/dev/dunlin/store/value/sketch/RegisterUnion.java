@@ -3,7 +3,6 @@ package dev.dunlin.store.value.sketch;
 
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.store.offheap.ScratchRegion;
-import dev.dunlin.store.offheap.Zeros;
 
 /// The union of some HyperLogLogs, as [DenseRegisters] outside the keyspace.
 ///
@@ -54,7 +53,7 @@ final class RegisterUnion implements AutoCloseable {
 
     private long zerosAtFirst() {
         if (!written) {
-            Zeros.fill(address() - Long.BYTES, Long.BYTES + DenseRegisters.BYTES);
+            Memory.fill(address() - Long.BYTES, Long.BYTES + DenseRegisters.BYTES, (byte) 0);
             written = true;
         }
         return address();

@@ -11,7 +11,6 @@ import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.Entry;
-import dev.dunlin.store.offheap.Zeros;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +60,7 @@ public abstract class SketchValue {
                         bytes,
                         Database.NO_EXPIRY);
         open(inDatabase, inSlot, made, hashOfKey);
-        Zeros.fill(value(), bytes);
+        Memory.fill(value(), bytes, (byte) 0);
         Memory.putByte(value(), (byte) type.code());
     }
 
@@ -99,7 +98,7 @@ public abstract class SketchValue {
         int before = bytes();
         ref = database.resizeForPatch(slot, ref, keyHash, bytes);
         if (bytes > before) {
-            Zeros.fill(value() + before, bytes - before);
+            Memory.fill(value() + before, bytes - before, (byte) 0);
         }
     }
 

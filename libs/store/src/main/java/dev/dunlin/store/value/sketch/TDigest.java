@@ -17,7 +17,6 @@ import static dev.dunlin.formats.sketch.TDigestLayout.roomFor;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.sketch.SketchType;
 import dev.dunlin.store.keyspace.Keyspace;
-import dev.dunlin.store.offheap.Zeros;
 import java.util.Arrays;
 import java.util.Comparator;
 
@@ -49,7 +48,7 @@ public final class TDigest extends SketchValue {
     /// Forgets all numbers.
     public void reset() {
         beforeChange();
-        Zeros.fill(value() + NODES, bytes() - NODES);
+        Memory.fill(value() + NODES, bytes() - NODES, (byte) 0);
         clearFields();
     }
 
@@ -245,8 +244,8 @@ public final class TDigest extends SketchValue {
         long count = number(value, MERGED) + number(value, NEW);
         long meansAt = value + NODES;
         long weightsAt = meansAt + 8 * number(value, ROOM);
-        Zeros.fill(meansAt, 8 * count);
-        Zeros.fill(weightsAt, 8 * count);
+        Memory.fill(meansAt, 8 * count, (byte) 0);
+        Memory.fill(weightsAt, 8 * count, (byte) 0);
         for (int i = 0; i < nodes.means().length; i++) {
             Memory.putLong(meansAt + 8L * i, Double.doubleToRawLongBits(nodes.means()[i]));
             Memory.putLong(weightsAt + 8L * i, Double.doubleToRawLongBits(nodes.weights()[i]));
