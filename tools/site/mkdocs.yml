@@ -86,6 +86,7 @@ nav:
   - Protect your data:
       - Backup: docs/protect/backup.md
       - Restore: docs/protect/restore.md
+      - A copy for staging: docs/protect/staging.md
       - Archive: docs/protect/archive.md
       - Standby: docs/protect/standby.md
       - Archiver and standby agent: docs/protect/followers.md

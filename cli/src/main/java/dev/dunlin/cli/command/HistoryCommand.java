@@ -5,6 +5,7 @@ import dev.dunlin.backup.archive.ArchiveHistory;
 import dev.dunlin.backup.archive.RestoreTime;
 import dev.dunlin.backup.archive.WriteFilter;
 import dev.dunlin.backup.archive.WriteSearch;
+import dev.dunlin.backup.load.model.KeyFilter;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.command.options.OutputOptions;
 import dev.dunlin.cli.command.options.PlaceOptions;
@@ -126,7 +127,7 @@ final class HistoryCommand implements Callable<Integer> {
                 new WriteSearch(
                         new WriteSearch.Query(
                                 new WriteFilter(
-                                        key == null ? null : KeyPatterns.parse(key),
+                                        key == null ? null : KeyFilter.of(KeyPatterns.parse(key)),
                                         Set.copyOf(commands)),
                                 values,
                                 limit));

@@ -7,6 +7,7 @@ import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.live.Cutover;
 import dev.dunlin.backup.load.live.LiveImport;
+import dev.dunlin.backup.load.model.ChosenSlots;
 import dev.dunlin.backup.load.model.LoadCounts;
 import dev.dunlin.backup.load.replay.FileInput;
 import dev.dunlin.backup.server.Servers;
@@ -17,6 +18,7 @@ import dev.dunlin.cli.command.options.NodeOptions;
 import dev.dunlin.cli.command.options.SourceOptions;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.command.transfer.DataOptions;
+import dev.dunlin.cli.command.transfer.FilterOptions;
 import dev.dunlin.cli.command.transfer.TargetOptions;
 import dev.dunlin.cli.data.CheckReport;
 import dev.dunlin.cli.data.DataRun;
@@ -54,6 +56,8 @@ import picocli.CommandLine.Parameters;
             "import warns and continues. Redis before 7.2 does not know the last one.",
             "The target's user needs the same rights as for restore.",
             "",
+            "With --follow, --match and --exclude need --scan.",
+            "",
             "Exit status: 0 only if the copy is whole and exact, but for what you --accept;",
             "4 if the target has keys or too little memory, or an omission is known before",
             "the copy; 5 if a file is damaged, or the copy is inexact, for example because",
@@ -63,6 +67,7 @@ import picocli.CommandLine.Parameters;
             "  clusterctl import --check --from 10.0.0.9:6379",
             "  clusterctl import --check dump.rdb --config redis.conf",
             "  clusterctl import dump.rdb",
+            "  clusterctl import dump.rdb --match 'shop:*' --exclude 'shop:session:*'",
             "  clusterctl import a/appendonlydir b/appendonlydir c/appendonlydir",
             "  clusterctl import --from 10.0.0.9:6379 --follow",
             "  clusterctl import --from 10.0.0.9:6379 --scan --follow"
@@ -91,6 +96,8 @@ final class ImportCommand implements Callable<Integer> {
     @Mixin NodeOptions node = new NodeOptions();
     @Mixin SourceOptions source = new SourceOptions();
 
+    @Mixin FilterOptions filter = new FilterOptions();
+
     @Mixin TargetOptions target = new TargetOptions();
 
     @Option(
@@ -110,6 +117,9 @@ final class ImportCommand implements Callable<Integer> {
             throw CliException.usage(
                     "only a running server can be scanned",
                     clusterctl("import --from HOST:PORT --scan"));
+        }
+        if (filter.isGiven()) {
+            requireFilterable();
         }
         if (check) {
             return check();
@@ -136,6 +146,24 @@ final class ImportCommand implements Callable<Integer> {
                     "--release-times has no dry run", clusterctl("import --release-times"));
         }
         return new DataRun(session.terminal()).run(cluster.output, this::work);
+    }
+
+    private void requireFilterable() {
+        if (check) {
+            throw CliException.usage(
+                    "--check examines all keys, so it takes no --match or --exclude",
+                    "--dry-run checks the chosen keys against a target");
+        }
+        if (releaseTimes) {
+            throw CliException.usage(
+                    "--release-times restores the TTLs of all keys, so it takes no --match or --exclude",
+                    clusterctl("import --release-times"));
+        }
+        if (source.address != null && source.follows() && !source.scan) {
+            throw CliException.usage(
+                    "a replication stream cannot be filtered, because a write such as RENAME may need a key that was left out",
+                    "add --scan, which copies whole keys; or copy a snapshot, without following");
+        }
     }
 
     private int check() {
@@ -191,7 +219,14 @@ final class ImportCommand implements Callable<Integer> {
 
     private Results.Result work(DataRun run) throws IOException {
         Load load =
-                target.load(session, cluster, node.staging(session.environment(), null, run), run);
+                target.load(
+                        session,
+                        cluster,
+                        filter.filter(),
+                        ChosenSlots.ALL,
+                        false,
+                        node.staging(session.environment(), null, run),
+                        run);
         if (releaseTimes) {
             load.releaseTimes();
             return Results.timesReleased();

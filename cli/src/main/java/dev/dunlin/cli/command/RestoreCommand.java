@@ -12,7 +12,7 @@ import dev.dunlin.backup.archive.RestoreTime;
 import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.model.ChosenSlots;
 import dev.dunlin.backup.load.model.CopyVerdict;
-import dev.dunlin.backup.load.model.KeyPattern;
+import dev.dunlin.backup.load.model.KeyFilter;
 import dev.dunlin.backup.load.model.LoadCounts;
 import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.backup.run.BackupException;
@@ -25,7 +25,7 @@ import dev.dunlin.cli.command.options.PlaceOptions;
 import dev.dunlin.cli.command.options.ReplayOptions;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.command.transfer.DataOptions;
-import dev.dunlin.cli.command.transfer.KeyPatterns;
+import dev.dunlin.cli.command.transfer.FilterOptions;
 import dev.dunlin.cli.command.transfer.RestoreConfigurationOptions;
 import dev.dunlin.cli.command.transfer.TargetOptions;
 import dev.dunlin.cli.command.transfer.UndoOptions;
@@ -75,6 +75,7 @@ import picocli.CommandLine.Option;
             "  clusterctl restore backups           the newest, into an empty cluster",
             "  clusterctl restore backups/20260301T020000.123Z --flush",
             "  clusterctl restore backups --with-config --except olduser",
+            "  clusterctl restore backups --exclude 'session:*' --exclude 'queue:*'",
             "  clusterctl restore archive --to-time 2026-03-01T10:15:00Z --flush",
             "  clusterctl restore archive --to-time TIME --match 'order:*' --only-missing",
             "  clusterctl restore archive --to-time TIME --slots 0-5460 --dry-run",
@@ -98,12 +99,7 @@ final class RestoreCommand implements Callable<Integer> {
             description = "If the archive lacks that time, restore the last one before it.")
     boolean orEarlier;
 
-    @Option(
-            names = "--match",
-            paramLabel = "PATTERN",
-            description =
-                    "Restore only the keys that match this pattern, as in SCAN, and no functions.")
-    @Nullable String match;
+    @Mixin FilterOptions filter = new FilterOptions();
 
     @Option(
             names = "--slots",
@@ -142,19 +138,24 @@ final class RestoreCommand implements Callable<Integer> {
             throw CliException.usage(
                     "--only-config writes no data, so it excludes --only-missing", "leave one out");
         }
+        if (filter.excludes() && configuration.only) {
+            throw CliException.usage(
+                    "--exclude is for keys, and --only-config writes none",
+                    "--except NAME leaves out a setting or a user");
+        }
         return new DataRun(session.terminal()).run(cluster.output, this::work);
     }
 
     private Results.Result work(DataRun run) throws IOException {
         Instant instant = time == null || time.equals("latest") ? null : RestoreTime.parse(time);
         ChosenSlots chosen = slots == null ? ChosenSlots.ALL : ChosenSlots.parse(slots);
-        PointInTime.Undo undo = undone.undo(instant, match, target, onlyMissing);
+        KeyFilter keys = filter.filter();
+        PointInTime.Undo undo = undone.undo(instant, keys, target, onlyMissing);
         if (orEarlier && (time == null || undo != null)) {
             throw CliException.usage(
                     "--or-earlier needs --to-time, and excludes --undo-until",
                     clusterctl("restore --help"));
         }
-        KeyPattern keys = match == null ? null : KeyPatterns.parse(match);
         Load load =
                 target.load(
                         session,

@@ -10,6 +10,7 @@ import dev.dunlin.backup.archive.ArchiveIndex;
 import dev.dunlin.backup.archive.ArchiveSurvey;
 import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.model.CopyVerdict;
+import dev.dunlin.backup.load.model.FilteredKeys;
 import dev.dunlin.backup.load.model.LoadCounts;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.cli.output.Document;
@@ -204,6 +205,8 @@ public final class Results {
         long commands = tally.commands().sum();
         long expired = tally.expired().sum();
         long skipped = tally.skipped().sum();
+        FilteredKeys filtered = tally.filtered();
+        long otherwiseSkipped = skipped - filtered.count();
         long kept = tally.kept().sum();
         List<String> written = new ArrayList<>();
         // Only the keys of snapshots are counted, and an append-only file may have none.
@@ -225,7 +228,13 @@ public final class Results {
                                 : "; "
                                         + Words.count(kept, "key")
                                         + " of the target stayed unchanged")
-                        + (skipped == 0 ? "" : "; " + skipped + " left out")
+                        + (otherwiseSkipped == 0 ? "" : "; " + otherwiseSkipped + " left out")
+                        + (filtered.count() == 0
+                                ? ""
+                                : "; "
+                                        + (filtered.isExact() ? "" : "at least ")
+                                        + filtered.count()
+                                        + " left out by name")
                         + "\n";
         var document = Document.of(kind);
         document.put("spec", new TreeMap<>(Map.of("sources", sources, "dryRun", dryRun)));
@@ -241,6 +250,10 @@ public final class Results {
                                 expired,
                                 "skipped",
                                 skipped,
+                                "filtered",
+                                filtered.count(),
+                                "filteredExact",
+                                filtered.isExact(),
                                 "seconds",
                                 seconds)));
         return new Result(text, document);

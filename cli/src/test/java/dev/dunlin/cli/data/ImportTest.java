@@ -84,6 +84,85 @@ class ImportTest {
     }
 
     @Test
+    void givenSeveralDatabasesThatTheTargetLacks_whenImported_thenTheAdviceCoversTheHighest()
+            throws Exception {
+        TestServers source = redis();
+        source.run("SELECT 3", "SET a 1", "SELECT 9", "SET b 1", "SAVE");
+        Path dump = source.directory(0).resolve("dump.rdb");
+
+        assertThat(target.clusterctl(4, "import", dump)).contains("cluster-databases 10 ");
+        assertThat(target.clusterctl(4, "import", dump, "--merge"))
+                .contains("cluster-databases 10 ");
+        target.clusterctl(0, "import", dump, "--exclude", "?", "--dry-run");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "--scan"})
+    void givenPatterns_whenAServerIsImported_thenTheOtherKeysAreCountedAndNoOmission(String mode)
+            throws Exception {
+        TestServers source = redis("--repl-diskless-sync-delay", "0");
+        source.run("MSET a:1 1 a:secret 1 b:1 1 b:tmp 1 c:1 1");
+        String filter = "--match a:* --match b:* --exclude *:secret --exclude *:tmp -o json ";
+
+        assertThat(
+                        target.clusterctl(
+                                0,
+                                "import",
+                                "--from",
+                                source.address(),
+                                Words.of((filter + mode).strip())))
+                .containsPattern("\"filtered\" ?: 3")
+                .containsPattern("\"verdict\" ?: \"exact\"");
+        assertThat(target.contents()).containsOnlyKeys("a:1", "b:1");
+    }
+
+    @Test
+    void givenALogThatRenamesAnExcludedKey_whenImported_thenTheFinalNamesDecide()
+            throws IOException {
+        Path log = log("SET tmp:1 a", "SET b b", "RENAME tmp:1 a", "RENAME b tmp:2", "SET tmp:3 c");
+
+        assertThat(target.clusterctl(4, "import", log, log, "--exclude", "tmp:*"))
+                .contains("both write to slot");
+        assertThat(target.clusterctl(0, "import", log, "--exclude", "tmp:*"))
+                .contains("; 2 left out by name");
+        assertThat(target.contents()).containsOnlyKeys("a");
+    }
+
+    @Test
+    void givenAnExclusion_whenAScanIsFollowed_thenOnlyOtherKeysAndTheFunctionsArrive()
+            throws Exception {
+        TestServers source = redis();
+        source.run("MSET tmp:1 a b b");
+        source.call(
+                "FUNCTION",
+                "LOAD",
+                "#!lua name=kept\nredis.register_function('f', function() return 1 end)");
+        Background importer =
+                open.add(
+                                target.start(
+                                        "import",
+                                        "--from",
+                                        source.address(),
+                                        Words.of("--scan --follow --exclude tmp:*")))
+                        .awaitOutput("in sync");
+
+        source.run("RENAME tmp:1 a", "RENAME b tmp:2", "SET tmp:3 c");
+
+        assertThat(importer.stop()).contains("; 1 left out by name");
+        assertThat(target.contents()).containsOnlyKeys("a");
+        assertThat(target.at(0, "FUNCTION", "LIST")).contains("kept");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--follow, add --scan", "--check, --dry-run"})
+    void givenAModeThatCannotFilter_whenImported_thenItIsRefused(String mode, String advice) {
+        assertThat(
+                        target.clusterctl(
+                                2, "import", "--from", cluster.address(), mode, "--exclude", "a"))
+                .contains(advice);
+    }
+
+    @Test
     void givenAnExportWithGzip_whenImported_thenItIsUnpackedAndItsDamageIsFound() throws Exception {
         TestServers source = redis("--rdbchecksum", "no");
         source.fill();
@@ -265,6 +344,8 @@ class ImportTest {
     @CsvSource({
         "RENAME a b, different slots",
         "SELECT 5, cluster-databases 6",
+        "MOVE a 7, cluster-databases 8",
+        "COPY a a DB 4 REPLACE, cluster-databases 5",
         "TS.ADD j 1 1, --skip-modules",
         "FLUSHALL, did not come from this source"
     })

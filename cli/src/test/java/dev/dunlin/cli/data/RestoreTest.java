@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AutoClose;
@@ -95,6 +96,23 @@ class RestoreTest {
             assertThatThrownBy(job::get).hasMessageContaining("LOADING");
         }
         assertThat(target.contents()).isEqualTo(contentsBeforeRename).containsKey("session");
+    }
+
+    @Test
+    void givenExclusions_whenATimeIsRestored_thenTheKeysOfThatTimeAreFilteredAndCounted()
+            throws IOException {
+        Object[] restore = {"restore", place, "--to-time", "latest", "--exclude", "old:*"};
+
+        assertThat(
+                        target.clusterctl(
+                                0, restore, "--match", "{b}*", "--match", "old:2", "--dry-run"))
+                .contains("Would write 4 keys", "; at least ");
+        assertThat(target.clusterctl(0, restore, "--exclude", "new:*"))
+                .contains("; 79 left out by name");
+
+        var expected = new TreeMap<>(contentsAtEnd);
+        expected.keySet().removeIf(key -> key.matches("(old|new):.*"));
+        assertThat(target.contents()).isEqualTo(expected).containsKey("{b}renamed");
     }
 
     @Test

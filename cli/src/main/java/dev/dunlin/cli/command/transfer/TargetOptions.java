@@ -4,7 +4,7 @@ package dev.dunlin.cli.command.transfer;
 import dev.dunlin.backup.load.JobGuard;
 import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.model.ChosenSlots;
-import dev.dunlin.backup.load.model.KeyPattern;
+import dev.dunlin.backup.load.model.KeyFilter;
 import dev.dunlin.backup.load.model.LoadOptions;
 import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.backup.load.staging.Staging;
@@ -71,18 +71,13 @@ public final class TargetOptions {
     /// What an error leaves behind while no data has been written.
     public String stateBefore = "nothing was changed";
 
-    public Load load(Session session, DataOptions cluster, Staging staging, DataRun run)
-            throws IOException {
-        return load(session, cluster, null, ChosenSlots.ALL, false, staging, run);
-    }
-
     /// @param keys the only ones to take; null for all
     /// @param slots the only ones to change; if that is not all, and all their keys are taken, they are replaced without `--flush`
     /// @param onlyMissing whether the target's keys stay as they are
     public Load load(
             Session session,
             DataOptions cluster,
-            @Nullable KeyPattern keys,
+            @Nullable KeyFilter keys,
             ChosenSlots slots,
             boolean onlyMissing,
             Staging staging,

@@ -6,7 +6,7 @@ import static dev.dunlin.base.advice.Advice.clusterctl;
 import dev.dunlin.backup.archive.PointInTime;
 import dev.dunlin.backup.archive.RestoreTime;
 import dev.dunlin.backup.archive.WriteFilter;
-import dev.dunlin.backup.load.model.KeyPattern;
+import dev.dunlin.backup.load.model.KeyFilter;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.cli.base.CliException;
 import java.io.IOException;
@@ -38,10 +38,10 @@ public final class UndoOptions {
     /// {@return null unless an undo is wanted}
     ///
     /// @param since that of `--to-time`
-    /// @param match the pattern of the keys; null for all
+    /// @param keys null for all
     public PointInTime.@Nullable Undo undo(
             @Nullable Instant since,
-            @Nullable String match,
+            @Nullable KeyFilter keys,
             TargetOptions target,
             boolean onlyMissing)
             throws IOException {
@@ -54,11 +54,8 @@ public final class UndoOptions {
                     "an undo needs --to-time TIME, a later --undo-until TIME, and --merge or --only-missing",
                     Advice.of(clusterctl("history PLACE"), " prints the whole command"));
         }
-        // A pattern also leaves the functions out.
+        KeyFilter chosen = Objects.requireNonNullElse(keys, new KeyFilter(List.of(), List.of()));
         return new PointInTime.Undo(
-                new WriteFilter(
-                        new KeyPattern(Objects.requireNonNullElse(match, "*")),
-                        Set.copyOf(commands)),
-                end);
+                new WriteFilter(chosen.withoutFunctions(), Set.copyOf(commands)), end);
     }
 }

@@ -2,7 +2,7 @@
 package dev.dunlin.backup.archive;
 
 import dev.dunlin.backup.feed.Write;
-import dev.dunlin.backup.load.model.KeyPattern;
+import dev.dunlin.backup.load.model.KeyFilter;
 import dev.dunlin.backup.log.CommandText;
 import dev.dunlin.backup.log.KeysOfWrite;
 import java.util.List;
@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Chooses writes of a log. A search and its undo use the same one, so they agree. Pure.
 ///
-/// @param keys null for all. FLUSHALL and FLUSHDB match every pattern
+/// @param keys null for all. FLUSHALL and FLUSHDB pass every filter
 /// @param commands their names; none for all
-public record WriteFilter(@Nullable KeyPattern keys, Set<String> commands) {
+public record WriteFilter(@Nullable KeyFilter keys, Set<String> commands) {
     public WriteFilter {
         commands =
                 commands.stream()
@@ -30,12 +30,12 @@ public record WriteFilter(@Nullable KeyPattern keys, Set<String> commands) {
                         || !keysOf(write).isEmpty());
     }
 
-    /// {@return those of the keys that a write changes which match the pattern}
+    /// {@return those of the keys that a write changes which the filter takes}
     List<byte[]> keysOf(Write write) {
         return write instanceof Write.OnSlots
                 ? List.of()
                 : KeysOfWrite.of(write.words()).stream()
-                        .filter(key -> keys == null || keys.matches(key))
+                        .filter(key -> keys == null || keys.takes(key))
                         .toList();
     }
 }

@@ -19,6 +19,7 @@ import dev.dunlin.backup.load.model.LoadLosses;
 import dev.dunlin.backup.load.model.LoadOptions;
 import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.backup.load.replay.Input;
+import dev.dunlin.backup.load.replay.InputOverlap;
 import dev.dunlin.backup.load.replay.NeedsStaging;
 import dev.dunlin.backup.load.replay.Pass;
 import dev.dunlin.backup.load.replay.Replay;
@@ -429,25 +430,11 @@ public final class Load {
                             }
                             return dryRun;
                         });
+        target.requireDatabases(
+                dryRuns.stream().flatMap(dryRun -> dryRun.databases().stream()).toList());
         trial.tally().omissions().all().forEach(omission -> warnOfOmission(omission.text()));
         losses.all().forEach(loss -> warnOfOmission(loss.text()));
-        List<SlotSet> slots = dryRuns.stream().map(DryRunOutput::slots).toList();
-        for (int i = 0; i < inputs.size(); i++) {
-            for (int j = 0; j < i; j++) {
-                // It is unknown which value is newer, and the DEL of a slot's old owner would
-                // delete the key of its new one.
-                if (slots.get(i).intersects(slots.get(j))) {
-                    throw new BackupException(
-                            BackupException.Kind.PRECONDITION,
-                            inputs.get(j).name()
-                                    + " and "
-                                    + inputs.get(i).name()
-                                    + " both write to slot "
-                                    + slots.get(i).intersect(slots.get(j)).next(0),
-                            "name one file for each shard, saved or rewritten after slots last moved; import unrelated servers one by one with --merge");
-                }
-            }
-        }
+        InputOverlap.requireNone(inputs, dryRuns.stream().map(DryRunOutput::slots).toList());
         LoadedLibraries.conflicts(
                         inputs.stream().map(Input::name).toList(),
                         dryRuns.stream().map(DryRunOutput::libraries).toList(),

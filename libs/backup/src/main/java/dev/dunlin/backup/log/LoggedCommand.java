@@ -54,6 +54,25 @@ public enum LoggedCommand {
         return new Cleared(SlotSet.parse(new String(words.get(2), US_ASCII)), database);
     }
 
+    /// {@return the databases that a write has as arguments}
+    public static List<Integer> namedDatabases(String name, List<byte[]> words) {
+        return switch (name) {
+            case "SWAPDB" -> numbersFrom(1, words);
+            case "MOVE" -> numbersFrom(2, words);
+            case "COPY" -> numbersFrom(3, words);
+            default -> List.of();
+        };
+    }
+
+    private static List<Integer> numbersFrom(int first, List<byte[]> words) {
+        return words.stream()
+                .skip(first)
+                .map(word -> new String(word, US_ASCII))
+                .filter(word -> word.matches("\\d{1,9}"))
+                .map(Integer::valueOf)
+                .toList();
+    }
+
     /// {@return the first key of a command of [#KEYS] that a node has logged}
     public static byte[] firstKey(String name, List<byte[]> words) {
         return switch (name) {

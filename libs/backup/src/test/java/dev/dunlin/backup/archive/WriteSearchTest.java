@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.backup.feed.Change;
 import dev.dunlin.backup.feed.Write;
+import dev.dunlin.backup.load.model.KeyFilter;
 import dev.dunlin.backup.load.model.KeyPattern;
 import dev.dunlin.formats.rdb.ValueCommands;
 import java.util.List;
@@ -47,7 +48,9 @@ class WriteSearchTest {
         var search =
                 new WriteSearch(
                         new WriteSearch.Query(
-                                new WriteFilter(new KeyPattern("k*"), Set.of()), false, 10));
+                                new WriteFilter(KeyFilter.of(new KeyPattern("k*")), Set.of()),
+                                false,
+                                10));
 
         search.accept(change(1, command));
 

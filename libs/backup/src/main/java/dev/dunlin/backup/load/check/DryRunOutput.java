@@ -8,6 +8,7 @@ import dev.dunlin.backup.load.replay.Pass;
 import dev.dunlin.backup.load.write.Output;
 import dev.dunlin.backup.load.write.Target;
 import dev.dunlin.backup.log.CommandText;
+import dev.dunlin.backup.log.LoggedCommand;
 import dev.dunlin.base.cluster.SlotSet;
 import java.io.IOException;
 import java.util.HashSet;
@@ -74,6 +75,7 @@ public final class DryRunOutput implements Output {
         return slots.build();
     }
 
+    /// {@return those that the data needs} The caller asks the target for them at the end, when the highest one is known.
     public Set<Integer> databases() {
         return databases;
     }
@@ -158,10 +160,9 @@ public final class DryRunOutput implements Output {
     }
 
     private void require(int database, List<byte[]> command) throws IOException {
-        if (databases.add(database)) {
-            target.requireDatabase(database);
-        }
         String name = CommandText.name(command);
+        databases.add(database);
+        databases.addAll(LoggedCommand.namedDatabases(name, command));
         target.requireCommand(name);
         if (name.equals("FUNCTION")) {
             libraries.record(command);

@@ -46,8 +46,6 @@ public final class ExistingKeys {
     void finish() throws IOException {
         for (var batch : waiting.entrySet()) {
             int database = batch.getKey().database();
-            target.requireDatabase(database);
-
             target.servers()
                     .ask(
                             target.shards().get(batch.getKey().shard()).address(),

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /// The copies that the target has of one source shard's keys. It deletes only keys that this import has written. Databases have the
 /// source's numbers.
@@ -79,7 +80,26 @@ final class CopiedKeys implements Closeable {
     }
 
     /// Makes the keys of these names what they are on the source now. {@return the size of each name's payloads}
+    ///
+    /// It does not read the keys that the filter leaves out, which the first scan has counted.
     long[] copy(KeyScan source, List<Integer> databases, List<byte[]> names) throws IOException {
+        int[] taken =
+                IntStream.range(0, names.size())
+                        .filter(i -> pass.options().takes(names.get(i)))
+                        .toArray();
+        long[] bytes = new long[names.size()];
+        if (taken.length > 0) {
+            long[] ofTaken =
+                    copyAll(source, databases, IntStream.of(taken).mapToObj(names::get).toList());
+            for (int i = 0; i < taken.length; i++) {
+                bytes[taken[i]] = ofTaken[i];
+            }
+        }
+        return bytes;
+    }
+
+    private long[] copyAll(KeyScan source, List<Integer> databases, List<byte[]> names)
+            throws IOException {
         long[] bytes = batch.fill(rdb -> source.dump(databases, names, rdb));
         written.clear();
         change(() -> batch.read(replay, (_, _, _) -> {}));

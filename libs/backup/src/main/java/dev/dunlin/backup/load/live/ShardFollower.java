@@ -221,7 +221,8 @@ final class ShardFollower implements Closeable {
 
         @Override
         public boolean canCopy(List<Integer> databases, String name) {
-            return source.keys().canDump(databases, KeyScan.bytes(name));
+            byte[] key = KeyScan.bytes(name);
+            return !pass.options().takes(key) || source.keys().canDump(databases, key);
         }
 
         @Override

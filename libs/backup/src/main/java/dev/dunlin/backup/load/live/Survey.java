@@ -106,6 +106,7 @@ public final class Survey {
             dryRuns.add(dryRun);
             try {
                 input.read(new Replay(pass, input, dryRun), phase);
+                target.requireDatabases(dryRun.databases());
                 memoryBytes +=
                         meter.measure(input, SlotSet.ALL, pass.options(), Pass.Log.NONE, phase);
             } catch (BackupException e) {

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 /// @param mayFlush those commands that may empty or swap a database
 /// @param expired keys that were left out because they had expired
 /// @param skipped keys and commands that the options leave out
+/// @param filtered those of them that are keys, and left out for their names
 /// @param kept keys that were left out because the target has them
 /// @param onRepair gets the values of snapshots that are repaired
 /// @param crossSlot commands and transactions with keys in several slots
@@ -27,6 +28,7 @@ public record LoadCounts(
         LongAdder mayFlush,
         LongAdder expired,
         LongAdder skipped,
+        FilteredKeys filtered,
         LongAdder kept,
         Consumer<Repair> onRepair,
         LongAdder crossSlot,
@@ -46,6 +48,7 @@ public record LoadCounts(
                 new LongAdder(),
                 new LongAdder(),
                 new LongAdder(),
+                new FilteredKeys(),
                 new LongAdder(),
                 onRepair,
                 new LongAdder(),

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// What the user has chosen for a restore or an import.
 ///
 /// @param database the only database to take, which becomes database 0; null for all
-/// @param keys the only keys of snapshots to take, and then no functions; null for all
+/// @param keys the only keys to take, and no functions unless it only excludes; null for all
 /// @param slots the only slots to change; unless that is all of them, no functions are taken
 /// @param accepted the omissions that neither refuse the load nor make it fail
 /// @param skipMemoryCheck whether data that may not fit into the target gets a warning, instead of being measured
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record LoadOptions(
         Existing existing,
         @Nullable Integer database,
-        @Nullable KeyPattern keys,
+        @Nullable KeyFilter keys,
         ChosenSlots slots,
         Set<OmissionKind> accepted,
         boolean skipMemoryCheck,
@@ -35,7 +35,14 @@ public record LoadOptions(
     /// {@return the same options for these keys only, and without functions}
     public LoadOptions withKeys(KeyPattern only) {
         return new LoadOptions(
-                existing, database, only, slots, accepted, skipMemoryCheck, dryRun, newerVersions);
+                existing,
+                database,
+                KeyFilter.of(only),
+                slots,
+                accepted,
+                skipMemoryCheck,
+                dryRun,
+                newerVersions);
     }
 
     public LoadOptions accepting(Set<OmissionKind> kinds) {
@@ -65,16 +72,20 @@ public record LoadOptions(
     }
 
     public boolean takesFunctions() {
-        return keys == null && slots.equals(ChosenSlots.ALL) && existing != Existing.KEEP;
+        return wantsFunctions() && slots.equals(ChosenSlots.ALL) && existing != Existing.KEEP;
     }
 
     /// {@return whether it adds the libraries that the target lacks} A shard that has lost its keys has lost them too.
     public boolean addsFunctions() {
-        return keys == null && existing == Existing.KEEP;
+        return wantsFunctions() && existing == Existing.KEEP;
+    }
+
+    private boolean wantsFunctions() {
+        return keys == null || keys.onlyExcludes();
     }
 
     public boolean takes(byte[] key) {
-        return keys == null || keys.matches(key);
+        return keys == null || keys.takes(key);
     }
 
     /// What to do when the target has keys.

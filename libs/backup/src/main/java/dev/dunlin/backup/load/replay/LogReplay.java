@@ -149,6 +149,10 @@ public final class LogReplay {
     }
 
     private void write(String name, List<byte[]> command) throws IOException {
+        // A command such as RENAME can give a chosen key the value of one that is left out.
+        if (pass.options().keys() != null) {
+            throw new NeedsStaging("only some keys are loaded");
+        }
         if (pass.options().existing() == LoadOptions.Existing.KEEP) {
             throw refused(command, "would change keys that must stay as they are");
         }
@@ -323,7 +327,8 @@ public final class LogReplay {
     }
 
     private void wholeDatabase(int selected, List<byte[]> command) throws IOException {
-        if (!pass.alone() && pass.log() == Pass.Log.HIDDEN) {
+        // The temporary node itself is no cluster.
+        if (!pass.alone() && pass.log() == Pass.Log.HIDDEN && pass.target().isCluster()) {
             throw new NeedsStaging(
                     CommandText.name(command) + " of the log would affect other slots too");
         }

@@ -102,6 +102,11 @@ public final class Replay {
         }
     }
 
+    /// Says that the input lacks slots in which the filter would take no key.
+    public void lacksFilteredSlots() {
+        pass.tally().filtered().markIncomplete();
+    }
+
     public LogReplay log() {
         return log;
     }
@@ -187,6 +192,9 @@ public final class Replay {
         }
         if (database == Pass.LEFT_OUT || !pass.options().takes(key)) {
             pass.tally().skipped().increment();
+            if (database != Pass.LEFT_OUT) {
+                pass.tally().filtered().increment();
+            }
             return;
         }
         String module = missingModule(entry.value());

@@ -2,7 +2,7 @@
 package dev.dunlin.backup.load.staging;
 
 import dev.dunlin.backup.load.model.DataSize;
-import dev.dunlin.backup.load.model.KeyPattern;
+import dev.dunlin.backup.load.model.KeyFilter;
 import dev.dunlin.backup.load.replay.UsedSlots;
 import dev.dunlin.backup.load.write.Output;
 import dev.dunlin.backup.load.write.Target;
@@ -29,16 +29,17 @@ final class SlotGroups implements Output {
     record Group(SlotSet slots, long bytes) {}
 
     private final Target node;
-    private final @Nullable KeyPattern keys;
+    private final @Nullable KeyFilter keys;
     private final SlotSet.Builder matching = SlotSet.builder();
+    private SlotSet.Builder written = SlotSet.builder();
     private final Map<Integer, DataSize> sizes = new HashMap<>();
 
     /// A forest, in which the slots of a group have the same root.
     private final int[] parents = IntStream.range(0, Slot.COUNT).toArray();
 
     /// @param node knows the keys of commands
-    /// @param keys those that are wanted; null for all
-    SlotGroups(Target node, @Nullable KeyPattern keys) {
+    /// @param keys those that are wanted; null for all. Slots with excluded keys are replayed too, so that these are counted
+    SlotGroups(Target node, @Nullable KeyFilter keys) {
         this.node = node;
         this.keys = keys;
     }
@@ -50,6 +51,7 @@ final class SlotGroups implements Output {
 
     @Override
     public synchronized void rebuild(int database, int slot, List<byte[]> command) {
+        written.add(slot);
         sizes.computeIfAbsent(slot, _ -> new DataSize()).addRebuilding(command);
         if (!CommandText.name(command).equals("XGROUP")) {
             note(command.get(1));
@@ -58,6 +60,7 @@ final class SlotGroups implements Output {
 
     @Override
     public synchronized void send(int database, int slot, List<byte[]> command) throws IOException {
+        written.add(slot);
         List<byte[]> named = node.keys(CommandText.name(command), command);
         named.forEach(this::note);
         if (!named.isEmpty()) {
@@ -67,7 +70,7 @@ final class SlotGroups implements Output {
 
     private void note(byte[] key) {
         int slot = Slot.ofKey(key);
-        if (!matching.contains(slot) && (keys == null || keys.matches(key))) {
+        if (!matching.contains(slot) && (keys == null || keys.includes(key))) {
             matching.add(slot);
         }
     }
@@ -89,6 +92,13 @@ final class SlotGroups implements Output {
     @Override
     public void clear(SlotSet slots, int database) {
         // It acts on each slot by itself.
+    }
+
+    /// {@return the slots that were written to since the last call}
+    synchronized SlotSet takeWritten() {
+        SlotSet slots = written.build();
+        written = SlotSet.builder();
+        return slots;
     }
 
     /// {@return the groups that have ever had a wanted key in one of these slots}

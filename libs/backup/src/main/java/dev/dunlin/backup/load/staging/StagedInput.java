@@ -34,6 +34,7 @@ final class StagedInput implements Input, Closeable {
     private final Pass pass;
     private final List<Input> inputs;
     private final SlotSet slots;
+    private final boolean lacksFilteredSlots;
     private final Path scratch;
     private final Progress progress;
 
@@ -49,17 +50,20 @@ final class StagedInput implements Input, Closeable {
     private Set<EarlierValues.Key> created = Set.of();
 
     /// @param inputs in the order of their replay
+    /// @param lacksFilteredSlots whether `groups` leave out slots that have keys
     StagedInput(
             Pass pass,
             List<Input> inputs,
             SlotSet slots,
             List<SlotGroups.Group> groups,
+            boolean lacksFilteredSlots,
             Path scratch,
             Progress progress)
             throws IOException {
         this.pass = pass;
         this.inputs = inputs;
         this.slots = slots;
+        this.lacksFilteredSlots = lacksFilteredSlots;
         this.scratch = scratch;
         this.progress = progress;
         quiet = new Progress(progress::note);
@@ -109,6 +113,9 @@ final class StagedInput implements Input, Closeable {
             phase.addBytes(bytes() / parts.size());
         }
         replay.inherit(pass.tally());
+        if (lacksFilteredSlots) {
+            replay.lacksFilteredSlots();
+        }
     }
 
     /// Replays each part once, and only counts its keys.
@@ -189,7 +196,7 @@ final class StagedInput implements Input, Closeable {
         }
     }
 
-    private static SlotSet slotsOf(List<SlotGroups.Group> groups) {
+    static SlotSet slotsOf(List<SlotGroups.Group> groups) {
         var slots = SlotSet.builder();
         groups.forEach(group -> slots.addAll(group.slots()));
         return slots.build();

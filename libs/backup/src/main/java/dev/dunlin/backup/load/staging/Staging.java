@@ -6,6 +6,7 @@ import dev.dunlin.backup.load.model.LoadCounts;
 import dev.dunlin.backup.load.model.LoadOptions;
 import dev.dunlin.backup.load.replay.EarlierValues;
 import dev.dunlin.backup.load.replay.Input;
+import dev.dunlin.backup.load.replay.InputOverlap;
 import dev.dunlin.backup.load.replay.Pass;
 import dev.dunlin.backup.load.replay.Replay;
 import dev.dunlin.backup.load.write.Target;
@@ -16,6 +17,7 @@ import dev.dunlin.backup.server.Shard;
 import dev.dunlin.base.cluster.SlotSet;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -87,11 +89,20 @@ public final class Staging {
         var phase =
                 progress.begin(
                         "finding the slots to replay", all.stream().mapToLong(Input::bytes).sum());
+        List<SlotSet> written = new ArrayList<>();
         for (Input input : all) {
             input.read(new Replay(pass, input, groups), phase);
+            written.add(groups.takeWritten().intersect(slots));
         }
-        return open.add(
-                new StagedInput(pass, all, slots, groups.neededFor(slots), scratch, progress));
+        // A filter has ended the check of these inputs at their first logged command.
+        if (log.isEmpty() && options.keys() != null) {
+            InputOverlap.requireNone(inputs, written);
+        }
+        List<SlotGroups.Group> needed = groups.neededFor(slots);
+        boolean lacksSlots =
+                options.keys() != null
+                        && !written.stream().allMatch(StagedInput.slotsOf(needed)::containsAll);
+        return open.add(new StagedInput(pass, all, slots, needed, lacksSlots, scratch, progress));
     }
 
     /// {@return a meter with a node of its own, which stores values as the target does}

@@ -14,6 +14,7 @@ import dev.dunlin.formats.rdb.ValueCommands;
 import dev.dunlin.formats.replication.RequestLimit;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -311,7 +312,12 @@ public final class Target {
         return link;
     }
 
-    public void requireDatabase(int database) throws IOException {
+    /// Asks for the highest one, so that the advice of a refusal covers all of them.
+    public void requireDatabases(Collection<Integer> needed) throws IOException {
+        requireDatabase(needed.stream().reduce(0, Math::max));
+    }
+
+    void requireDatabase(int database) throws IOException {
         if (databases.contains(database)) {
             return;
         }
