@@ -44,6 +44,7 @@ export async function lookAround(tab, cluster) {
   await tab.button('Scan…').click();
   await tab.button('Scan').click();
   await tab.see('report:yearly');
+  await tab.see('Other keys');
   await page.evaluate(() => scrollTo(0, 0));
   await tab.check('traffic');
 }

@@ -127,6 +127,28 @@ function slowCommands(signal) {
     );
 }
 
+/** @param {Api.KeySum | undefined} sum */
+const sumCells = (sum) => [whole(sum?.keys ?? 0), bytes(sum?.memoryBytes ?? 0)].map((text) => (sum?.estimated ? `about ${text}` : text));
+
+/** @param {Api.BigKeys} result */
+const keySums = ({ prefixes, otherKeys, databases }) => [
+  table(
+    ['Prefix', '#Keys', '#Memory'],
+    [
+      ...prefixes.map(({ prefix, precedesDigit, depth, sum }) => [
+        ['\u2003'.repeat(depth), code(printable(prefix) + (precedesDigit ? '[0-9]*' : '*'))],
+        ...sumCells(sum),
+      ]),
+      ['Other keys', ...sumCells(otherKeys)],
+    ],
+  ),
+  table(
+    ['Database', '#Keys', '#Memory'],
+    databases.map(({ database, sum }) => [String(database), ...sumCells(sum)]),
+  ),
+  muted('An indented prefix is a part of the one above it. The sizes of large collections are estimated from a sample.'),
+];
+
 /** @param {AbortSignal} signal */
 function bigKeys(signal) {
   /** @type {Loaded<void>} */
@@ -155,7 +177,8 @@ function bigKeys(signal) {
       scanning && bar(Number(latest?.keysScanned ?? 0), Number(latest?.keysTotal ?? 1), 'Keys scanned'),
       latest
         ? muted(`${whole(latest.keysScanned)} of ${count(latest.keysTotal, 'key')} scanned`)
-        : !scanning && empty('A scan lists the 20 largest keys.'),
+        : !scanning && empty('A scan sums the keys by prefix and by database, and lists the 20 largest.'),
+      latest && latest.databases.length > 0 && keySums(latest),
       latest &&
         latest.keys.length > 0 &&
         table(

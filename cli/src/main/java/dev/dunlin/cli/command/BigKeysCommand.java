@@ -19,10 +19,15 @@ import picocli.CommandLine.Option;
 @Command(
         name = "big-keys",
         description = {
-            "Find the keys that take the most memory.",
+            "Find the prefixes and keys that take the most memory.",
             "It scans every key of every primary, in small batches."
         },
         footer = {
+            "",
+            "It finds the prefixes itself: one ends after punctuation, or before a number.",
+            "An indented prefix is a part of the one above it. With thousands of different",
+            "prefixes, some sums are marked as estimated. With -o json, the sums are in",
+            ".status.prefixes, .status.otherKeys and .status.databases.",
             "",
             "The nodes' user needs +scan +type +memory|usage. With a control plane, it needs",
             "the role operator.",

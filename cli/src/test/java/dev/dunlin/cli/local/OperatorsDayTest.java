@@ -172,8 +172,10 @@ class OperatorsDayTest {
             stop.set(true);
         }
         reads.get();
-        assertThat(json(cluster, "big-keys", "--keys", "1").at("/items/0/key").asText())
-                .isEqualTo("big");
+        var big = json(cluster, "big-keys", "--keys", "1");
+        assertThat(big.at("/items/0/key").asText()).isEqualTo("big");
+        assertThat(big.at("/status/databases/0/memoryBytes").asLong())
+                .isGreaterThanOrEqualTo(big.at("/items/0/memoryBytes").asLong());
     }
 
     private static String slots(TestCluster cluster) {

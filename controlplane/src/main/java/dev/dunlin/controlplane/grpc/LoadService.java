@@ -8,6 +8,8 @@ import com.google.protobuf.ByteString;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.controlplane.load.BigKeyScan;
+import dev.dunlin.controlplane.load.KeySum;
+import dev.dunlin.controlplane.load.KeySums;
 import dev.dunlin.controlplane.load.Metric;
 import dev.dunlin.controlplane.load.ShardUsage;
 import dev.dunlin.controlplane.load.Usage;
@@ -219,8 +221,33 @@ public final class LoadService extends LoadServiceGrpc.LoadServiceImplBase {
                             .setType(key.type())
                             .setMemoryBytes(key.bytes()));
         }
+        addSums(scan.sums(), message);
         if (!stream.isCancelled()) {
             stream.send(message.setKeysScanned(scan.scanned()).build());
         }
+    }
+
+    private static void addSums(KeySums sums, BigKeys.Builder message) {
+        for (KeySums.Prefix prefix : sums.prefixes()) {
+            message.addPrefixesBuilder()
+                    .setPrefix(name(prefix.name()))
+                    .setPrecedesDigit(prefix.precedesDigit())
+                    .setDepth(prefix.depth())
+                    .setSum(sum(prefix.sum()));
+        }
+        message.setOtherKeys(sum(sums.others()));
+        for (KeySums.Database database : sums.databases()) {
+            message.addDatabasesBuilder()
+                    .setDatabase(database.number())
+                    .setSum(sum(database.sum()));
+        }
+    }
+
+    private static dev.dunlin.controlplane.v1.KeySum sum(KeySum sum) {
+        return dev.dunlin.controlplane.v1.KeySum.newBuilder()
+                .setKeys(sum.keys())
+                .setMemoryBytes(sum.bytes())
+                .setEstimated(sum.estimated())
+                .build();
     }
 }

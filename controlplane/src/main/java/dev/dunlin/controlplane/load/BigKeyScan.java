@@ -18,9 +18,9 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the biggest keys of a cluster with SCAN and MEMORY USAGE, a batch from each primary at a time.
+/// Finds the biggest keys of a cluster with SCAN and MEMORY USAGE, a batch from each primary at a time. It also sums all keys.
 ///
-/// A key whose slot moves during the scan may be missed.
+/// A key whose slot moves during the scan may be missed, and the sums count a key twice if SCAN returns it twice.
 ///
 /// Thread: the caller's; it asks the nodes and blocks.
 public final class BigKeyScan {
@@ -41,12 +41,17 @@ public final class BigKeyScan {
         }
     }
 
-    private record Batch(List<BigKey> keys, @Nullable NodeException failure) {}
+    private record Size(int database, String name, long bytes) {}
+
+    /// @param keys the big ones
+    /// @param sizes those of all keys that still exist
+    private record Batch(List<BigKey> keys, List<Size> sizes, @Nullable NodeException failure) {}
 
     private final NodeClient client;
     private final Round round;
     private final int keysMax;
     private final Map<HostPort, Position> positions = new TreeMap<>();
+    private final KeySums sums = new KeySums();
     private List<BigKey> biggest = List.of();
 
     public BigKeyScan(NodeClient client, Round round, Collection<HostPort> primaries, int keysMax)
@@ -74,6 +79,7 @@ public final class BigKeyScan {
             if (batch.failure() != null) {
                 throw batch.failure();
             }
+            batch.sizes().forEach(key -> sums.add(key.database(), key.name(), key.bytes()));
             batch.keys().forEach(key -> found.put(List.of(key.database(), key.name()), key));
         }
         biggest =
@@ -86,14 +92,14 @@ public final class BigKeyScan {
 
     private Batch batch(HostPort node, long floor) {
         try {
-            return new Batch(scan(node, Objects.requireNonNull(positions.get(node)), floor), null);
+            return scan(node, Objects.requireNonNull(positions.get(node)), floor);
         } catch (NodeException e) {
-            return new Batch(List.of(), e);
+            return new Batch(List.of(), List.of(), e);
         }
     }
 
-    /// {@return the keys of the next batch that are bigger than `floor`}
-    private List<BigKey> scan(HostPort node, Position position, long floor) throws NodeException {
+    /// {@return the next batch, whose big keys are those above `floor`}
+    private Batch scan(HostPort node, Position position, long floor) throws NodeException {
         int database = position.databases.getFirst();
         List<Reply> page =
                 send(node, database, List.of(List.of("SCAN", position.cursor, "COUNT", BATCH_KEYS)))
@@ -121,15 +127,23 @@ public final class BigKeyScan {
                         .toList();
         List<Reply> types =
                 send(node, database, big.stream().map(i -> List.of("TYPE", names.get(i))).toList());
-        return IntStream.range(0, big.size())
-                .mapToObj(i ->
-                        new BigKey(
-                                node,
-                                database,
-                                names.get(big.get(i)),
-                                types.get(i).string(),
-                                sizes.get(big.get(i)).number()))
-                .toList();
+        List<BigKey> keys =
+                IntStream.range(0, big.size())
+                        .mapToObj(i ->
+                                new BigKey(
+                                        node,
+                                        database,
+                                        names.get(big.get(i)),
+                                        types.get(i).string(),
+                                        sizes.get(big.get(i)).number()))
+                        .toList();
+        return new Batch(
+                keys,
+                IntStream.range(0, names.size())
+                        .mapToObj(i -> new Size(database, names.get(i), sizes.get(i).number()))
+                        .filter(key -> key.bytes() > 0)
+                        .toList(),
+                null);
     }
 
     /// Throws errors, except the redirects for keys that have moved.
@@ -147,6 +161,10 @@ public final class BigKeyScan {
 
     public long scanned() {
         return positions.values().stream().mapToLong(position -> position.scanned).sum();
+    }
+
+    public KeySums sums() {
+        return sums;
     }
 
     /// {@return the biggest keys so far, the biggest first}

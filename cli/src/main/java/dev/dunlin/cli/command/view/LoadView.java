@@ -95,7 +95,7 @@ public final class LoadView {
         return Words.bytes(Math.round(bytes));
     }
 
-    private static String name(ByteString key) {
+    static String name(ByteString key) {
         String text = Words.key(key);
         return text.length() <= KEY_CHARS_MAX ? text : text.substring(0, KEY_CHARS_MAX - 3) + "...";
     }
@@ -182,10 +182,12 @@ public final class LoadView {
                                 key.getDatabase(),
                                 name(key.getKey())));
         boolean oneDatabase = result.getKeysList().stream().allMatch(key -> key.getDatabase() == 0);
-        return (table.isEmpty() ? "" : (oneDatabase ? table.without("DB") : table).render())
+        return KeySumsView.render(result)
+                + (table.isEmpty() ? "" : (oneDatabase ? table.without("DB") : table).render())
                 + "Scanned "
                 + Words.count(result.getKeysScanned(), "key")
-                + ".\n";
+                + ".\n"
+                + KeySumsView.notes(result);
     }
 
     public static Map<String, Object> document(BigKeys result) {
@@ -209,6 +211,9 @@ public final class LoadView {
                                                 key.getMemoryBytes()))
                                 .toList());
         document.put("metadata", map("keysScanned", result.getKeysScanned()));
+        if (result.hasOtherKeys()) {
+            document.put("status", KeySumsView.status(result));
+        }
         return document;
     }
 }
