@@ -280,8 +280,8 @@ groups:
           description: "Renew it, and see in the log that the node has read the new one."
       - alert: DunlinBackupFailed
         expr: |-
-          max by (namespace, job) (dunlin_backup_last_failure_timestamp_seconds{job=~".*dunlin.*"})
-          >= (max by (namespace, job) (dunlin_backup_last_success_timestamp_seconds{job=~".*dunlin.*"}) > 0)
+          (max by (namespace, job) (dunlin_backup_last_failure_timestamp_seconds{job=~".*dunlin.*"}) > 0)
+          >= max by (namespace, job) (dunlin_backup_last_success_timestamp_seconds{job=~".*dunlin.*"})
           and min by (namespace, job) (dunlin_backup_max_age_seconds{job=~".*dunlin.*"}) > 0
         for: 5m
         labels:

@@ -1,7 +1,7 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
 {{- $metrics := .Values.metrics | default dict }}
 {{- $labels := include "dunlin.labels" . | fromYaml }}
-{{- $job := printf "%s-metrics" (include "dunlin.fullname" .) }}
+{{- $job := include "dunlin.metricsJob" . }}
 {{- if ($metrics.serviceMonitor).enabled }}
 ---
 # The only Service with the HTTP port, so that each pod is scraped once. Its name becomes the label `job`.
@@ -64,7 +64,9 @@ metadata:
   labels:
     {{- merge dict ($metrics.rules.labels | default dict) $labels | toYaml | nindent 4 }}
 spec:
-  {{- .Files.Get "files/alerts.yaml" | replace `job=~".*dunlin.*"` (printf "namespace=%q,job=%q" .Release.Namespace $job) | fromYaml | toYaml | nindent 2 }}
+  {{- $common := .Files.Get "files/alerts.yaml" | replace `job=~".*dunlin.*"` (include "dunlin.series" .) | fromYaml }}
+  groups:
+    {{- append $common.groups (include "dunlin.releaseAlerts" . | fromYaml) | toYaml | nindent 4 }}
 {{- end }}
 {{- if ($metrics.dashboard).enabled }}
 ---

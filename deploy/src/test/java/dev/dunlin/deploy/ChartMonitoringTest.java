@@ -69,6 +69,24 @@ class ChartMonitoringTest {
     }
 
     @Test
+    void givenWhatNeverStarts_whenPromtoolTriesTheRules_thenAlertsFire(@TempDir Path temp)
+            throws IOException {
+        JsonNode rules = Chart.rendered("alerts.yaml").custom("PrometheusRule").path("spec");
+        Files.writeString(temp.resolve("rules.yaml"), rules.toString());
+        Path cases = Path.of("src/test/resources/release-alert-cases.yaml");
+
+        Programs.run("promtool", "test", "rules", Files.copy(cases, temp.resolve("cases.yaml")));
+    }
+
+    @Test
+    void givenNoScheduleAndNoFollower_whenRendered_thenNoAlertExpectsThem() {
+        JsonNode rules = chart.custom("PrometheusRule").path("spec");
+
+        assertThat(rules.findValuesAsString("alert")).doesNotContain("DunlinBackupNeverSucceeded");
+        assertThat(rules.findValuesAsString("component")).containsExactly("node", "control-plane");
+    }
+
+    @Test
     void givenADashboard_whenRendered_thenGrafanasSidecarFindsTheFile() throws IOException {
         ConfigMap dashboard = chart.named(ConfigMap.class, "orders-db-dunlin-dashboard");
 

@@ -86,13 +86,16 @@ final class BackupChecks {
     private static List<Finding> lastBackup(ClusterSnapshot snapshot) {
         BackupStatus status = status(snapshot);
         long ageMaxSeconds = numbers(snapshot, BackupStatus.AGE_MAX_FIELD).min().orElse(0);
-        if (status.madeSeconds() == 0 || ageMaxSeconds == 0) {
+        if ((status.madeSeconds() == 0 && status.failedSeconds() == 0) || ageMaxSeconds == 0) {
             return List.of();
         }
         long nowSeconds =
                 TimeUnit.MICROSECONDS.toSeconds(
                         numbers(snapshot, "server_time_usec").max().orElse(0));
-        String last = "the last whole backup is from " + time(status.madeSeconds());
+        String last =
+                status.madeSeconds() == 0
+                        ? "no backup has ever succeeded"
+                        : "the last whole backup is from " + time(status.madeSeconds());
         Remedy again = Remedy.clusterctl("backup", place(status));
         if (status.failedSeconds() >= status.madeSeconds()) {
             return List.of(
@@ -101,7 +104,11 @@ final class BackupChecks {
                             Severity.WARN,
                             "cluster",
                             "a backup failed at " + time(status.failedSeconds()) + "; " + last,
-                            again.noting("the output of that backup names the cause")));
+                            again.noting(
+                                    "the output of that backup names the cause"
+                                            + (status.madeSeconds() == 0
+                                                    ? "; if the cluster needs no backups, set cluster-backup-max-age to 0"
+                                                    : ""))));
         }
         if (nowSeconds - status.madeSeconds() > ageMaxSeconds) {
             long lagMs = FeedSummary.of(snapshot).archiveLagMs();

@@ -39,7 +39,9 @@ public final class ProtectionChecks {
         boolean turnedOff =
                 infos.stream()
                         .anyMatch(info -> Info.number(info, BackupStatus.AGE_MAX_FIELD, -1) == 0);
-        return turnedOff ? List.of() : missingBackup(snapshot).stream().toList();
+        // That is the finding BACKUP_FAILED.
+        boolean failed = BackupChecks.status(snapshot).failedSeconds() > 0;
+        return turnedOff || failed ? List.of() : missingBackup(snapshot).stream().toList();
     }
 
     /// {@return a finding if the nodes keep a record of backups, and none has succeeded} It is for a cluster without an archive.

@@ -132,7 +132,7 @@ class ClientHealthTest {
         "7004, used_memory=1001 maxmemory=1000 write_refusal=READONLY",
         "7001, " + BACKUP + "backup_last_success_time=900",
         "7001, " + BACKUP + "backup_last_success_time=1 archive_lag_ms=60000",
-        "7001, " + BACKUP + "backup_last_success_time=0 backup_last_failure_time=960",
+        "7001, " + BACKUP + "backup_last_success_time=0",
         "7001, "
                 + BACKUP
                 + "backup_max_age=0 backup_last_success_time=1 backup_last_failure_time=2",
@@ -264,7 +264,8 @@ class ClientHealthTest {
     @ParameterizedTest
     @CsvSource({
         "backup_last_success_time=0, INFO NO_BACKUP .*a deletion",
-        "backup_last_success_time=0 backup_last_failure_time=960, INFO NO_BACKUP .*00:16:00Z",
+        "backup_last_success_time=0 backup_last_failure_time=960, WARN BACKUP_FAILED .*00:16:00Z; no backup has ever succeeded",
+        "backup_last_success_time=0 backup_last_failure_time=960 backup_max_age=0, ''",
         "backup_last_success_time=0 backup_max_age=0, ''",
         "backup_last_success_time=950, ''",
         "redis_version=8, ''",
@@ -272,8 +273,8 @@ class ClientHealthTest {
         "backup_last_success_time=1 archive_lag_ms=5, INFO BACKUP_OLD .*up to date",
         "backup_last_success_time=1 archive_lag_ms=61000, WARN BACKUP_OLD .*ago",
     })
-    void givenMissingProtection_whenChecked_thenThatIsOnlyANote(String fields, String expected)
-            throws Exception {
+    void givenMissingProtection_whenChecked_thenThatIsANoteUnlessSomethingHasFailed(
+            String fields, String expected) throws Exception {
         info(7001, BACKUP + fields);
 
         try (var harness = new Harness(temp, cluster)) {
