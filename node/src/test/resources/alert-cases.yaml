@@ -336,7 +336,9 @@ tests:
     promql_expr_test:
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
         eval_time: 20m
-        exp_samples: [{labels: '{alertname="DunlinBackupFailed",job="dunlin-bad"}', value: 1}]
+        exp_samples:
+          - {labels: '{alertname="DunlinBackupFailed",job="dunlin-bad"}', value: 1}
+          - {labels: '{alertname="DunlinBackupFailed",job="dunlin-never"}', value: 1}
   - interval: 1m
     input_series:
       - {series: 'dunlin_backup_last_success_timestamp_seconds{job="dunlin-bad",instance="a"}', values: 10+0x20}
