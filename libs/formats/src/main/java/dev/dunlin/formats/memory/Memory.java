@@ -204,7 +204,8 @@ public final class Memory {
         if (!RAW) {
             IndirectMemory.fill(address, bytes, value);
         } else if (bytes > 0) {
-            // The JVM fills an even length in aligned steps of 2 to 8 bytes. For an odd one it uses vector instructions, which are up to six times as fast.
+            // The JVM fills an even length in aligned steps of 2 to 8 bytes. For an odd one it uses
+            // vector instructions, which are up to six times as fast.
             PlatformDependent.setMemory(address, (bytes - 1) | 1, value);
             PlatformDependent.putByte(address + bytes - 1, value);
         }
