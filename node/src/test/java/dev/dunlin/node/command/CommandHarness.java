@@ -432,6 +432,11 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     }
 
     @Override
+    public Client client(long id) {
+        return clients().stream().filter(each -> each.id() == id).findFirst().orElse(null);
+    }
+
+    @Override
     public void pauseClients(long untilMs, boolean onlyWrites) {
         throw new UnsupportedOperationException("the harness pauses nobody");
     }
