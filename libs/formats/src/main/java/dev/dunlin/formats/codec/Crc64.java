@@ -134,15 +134,17 @@ public final class Crc64 {
         return (crc >>> 1) ^ (POLYNOMIAL_REFLECTED & -(crc & 1));
     }
 
+    /// In two halves, because the JIT would not inline one method of that size.
     private static long fold(long x) {
-        return TABLE[(int) (x & 0xff) + 7 * ROW]
-                ^ TABLE[(int) ((x >>> 8) & 0xff) + 6 * ROW]
-                ^ TABLE[(int) ((x >>> 16) & 0xff) + 5 * ROW]
-                ^ TABLE[(int) ((x >>> 24) & 0xff) + 4 * ROW]
-                ^ TABLE[(int) ((x >>> 32) & 0xff) + 3 * ROW]
-                ^ TABLE[(int) ((x >>> 40) & 0xff) + 2 * ROW]
-                ^ TABLE[(int) ((x >>> 48) & 0xff) + ROW]
-                ^ TABLE[(int) (x >>> 56)];
+        return fold((int) x, 4 * ROW) ^ fold((int) (x >>> Integer.SIZE), 0);
+    }
+
+    /// @param row the start of the row for the last of the four bytes
+    private static long fold(int x, int row) {
+        return TABLE[(x & 0xff) + row + 3 * ROW]
+                ^ TABLE[((x >>> 8) & 0xff) + row + 2 * ROW]
+                ^ TABLE[((x >>> 16) & 0xff) + row + ROW]
+                ^ TABLE[(x >>> 24) + row];
     }
 
     private static long step(long crc, byte value) {

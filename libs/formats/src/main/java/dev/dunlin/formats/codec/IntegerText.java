@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.formats.codec;
 
+import dev.dunlin.formats.number.Decimal;
+
 /// Signed 64-bit integers as decimal text, in the one spelling that Redis accepts as an integer.
 ///
 /// Canonical means: no plus sign, no leading zero, no space, no `-0`. Only then may text be stored as an integer, because only
@@ -71,11 +73,7 @@ public final class IntegerText {
 
     /// {@return how many bytes the text of `value` takes, 1 to 20}
     public static int textBytes(long value) {
-        int bytes = value < 0 ? 2 : 1;
-        for (long rest = value / 10; rest != 0; rest /= 10) {
-            bytes++;
-        }
-        return bytes;
+        return Decimal.length(value);
     }
 
     /// Writes the text of `value` and returns its size; `target` needs room for [#TEXT_BYTES_MAX] bytes at most.

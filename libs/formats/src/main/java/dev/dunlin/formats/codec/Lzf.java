@@ -24,7 +24,12 @@ public final class Lzf {
     private static final int LITERALS_MAX = 32;
     private static final int DISTANCE_MAX = 8192;
     private static final int MATCH_MAX = 264;
-    private static final int MATCH_MIN = 3;
+
+    /// The format allows three bytes. But such a reference saves nothing once it splits a run of literals, and costs time on both sides.
+    private static final int MATCH_MIN = Integer.BYTES;
+
+    private static final VarHandle I32 =
+            MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
     private static final VarHandle I64 =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -112,14 +117,25 @@ public final class Lzf {
             }
             if (out - from >= bytes) {
                 copy(target, from, outEnd, target, out, outEnd, bytes);
-                out += bytes;
             } else {
-                for (int end = out + bytes; out < end; ) {
-                    target[out++] = target[from++];
-                }
+                repeat(target, from, out, bytes);
             }
+            out += bytes;
         }
         return out == outEnd ? Outcome.OK : Outcome.OUTPUT_SHORT;
+    }
+
+    /// Copies a run that overlaps its copy, so that the bytes between `from` and `to` repeat.
+    private static void repeat(byte[] target, int from, int to, int bytes) {
+        if (to - from == 1) {
+            Arrays.fill(target, to, to + bytes, target[from]);
+            return;
+        }
+        for (int at = to; at < to + bytes; ) {
+            int step = Math.min(at - from, to + bytes - at);
+            System.arraycopy(target, from, target, at, step);
+            at += step;
+        }
     }
 
     /// Compresses, with a table that finds repeats.
@@ -127,19 +143,23 @@ public final class Lzf {
     /// The table is not cleared for each input, because entries of earlier inputs are recognised by their position.
     /// So short inputs are cheap.
     public static final class Compressor {
-        private static final int TABLE_BITS = 14;
+        /// The table fits into the CPU's first cache.
+        private static final int TABLE_BITS = 12;
 
-        /// After every 64 bytes without a repeat, the steps get one byte longer.
-        private static final int SKIP_SHIFT = 6;
+        /// After every 16 steps without a repeat, the steps get one byte longer.
+        private static final int SKIP_SHIFT = 4;
 
         /// Limits the steps, so that text after noise is found soon.
         private static final int STEP_MAX = 16;
 
-        /// Position + `base` of the last place where the three bytes of a bucket were seen.
+        /// Position + `base` of the last place where the four bytes of a bucket were seen.
         private final int[] table = new int[1 << TABLE_BITS];
 
         /// Added to each position. Smaller values in the table are from earlier inputs.
         private int base = 1;
+
+        /// Where the bytes that [#findRepeat] has found were seen before.
+        private int earlier;
 
         /// Compresses a range if that makes it at most `targetBytesMax` bytes.
         ///
@@ -158,26 +178,17 @@ public final class Lzf {
             int shift = base - sourceIndex;
             int inEnd = sourceIndex + sourceBytes;
             int outEnd = targetIndex + targetBytesMax;
-            int in = sourceIndex;
-            int literalsFrom = in;
+            int literalsFrom = sourceIndex;
+            int in = sourceIndex + 1;
             int out = targetIndex;
-            while (in + MATCH_MIN <= inEnd) {
-                int three =
-                        ((source[in] & 0xff) << 16)
-                                | ((source[in + 1] & 0xff) << 8)
-                                | (source[in + 2] & 0xff);
-                int bucket = (three * 0x9e3779b1) >>> (32 - TABLE_BITS);
-                int seen = table[bucket] - shift;
-                table[bucket] = in + shift;
-                if (seen < sourceIndex
-                        || in - seen > DISTANCE_MAX
-                        || source[seen] != source[in]
-                        || source[seen + 1] != source[in + 1]
-                        || source[seen + 2] != source[in + 2]) {
-                    // The longer nothing repeats, the larger the steps,
-                    // so that noise costs little time.
-                    in += Math.min(STEP_MAX, 1 + ((in - literalsFrom) >>> SKIP_SHIFT));
-                    continue;
+            while ((in = findRepeat(source, sourceIndex, in, inEnd, shift)) < inEnd) {
+                int seen = earlier;
+                // Long steps may have passed the start of the repeat.
+                while (in > literalsFrom
+                        && seen > sourceIndex
+                        && source[in - 1] == source[seen - 1]) {
+                    in--;
+                    seen--;
                 }
                 int match = matchBytes(source, seen, in, Math.min(MATCH_MAX, inEnd - in));
                 out = literals(source, literalsFrom, in, target, out, outEnd);
@@ -198,10 +209,35 @@ public final class Lzf {
                 literalsFrom = in;
             }
             base += sourceBytes;
-            if (out >= 0) {
-                out = literals(source, literalsFrom, inEnd, target, out, outEnd);
+            if (out < 0 || inEnd - literalsFrom > outEnd - out) {
+                return 0;
             }
+            out = literals(source, literalsFrom, inEnd, target, out, outEnd);
             return out < 0 ? 0 : out - targetIndex;
+        }
+
+        /// {@return the next place whose bytes were seen [#earlier], or `end`} The loop is apart, so that its variables fit into registers.
+        private int findRepeat(byte[] source, int start, int from, int end, int shift) {
+            int[] places = table;
+            // The longer nothing repeats, the larger the steps, so that noise costs little time.
+            int misses = 1 << SKIP_SHIFT;
+            for (int in = from;
+                    in <= end - MATCH_MIN;
+                    in += Math.min(STEP_MAX, misses++ >>> SKIP_SHIFT)) {
+                int word = (int) I32.get(source, in);
+                // The mask changes nothing, but spares the check of the index.
+                int bucket =
+                        (word * 0x9e3779b1) >>> (Integer.SIZE - TABLE_BITS) & (places.length - 1);
+                // A place that is out of reach is replaced by the farthest one within reach.
+                // A branch would be mispredicted, and equal bytes are a repeat in any place.
+                int seen = Math.max(places[bucket] - shift, Math.max(start, in - DISTANCE_MAX));
+                places[bucket] = in + shift;
+                if ((int) I32.get(source, seen) == word) {
+                    earlier = seen;
+                    return in;
+                }
+            }
+            return end;
         }
 
         /// {@return how many bytes are the same at two places, of which the first [#MATCH_MIN] are known to be}

@@ -81,6 +81,17 @@ class LzfTest {
     }
 
     @Test
+    void givenTextAfterNoise_whenCompressed_thenItsRepeatsAreFoundFromTheirStart() {
+        byte[] plain = new byte[6_000];
+        new Random(1).nextBytes(plain);
+        System.arraycopy(plain, 0, plain, 3_000, 3_000);
+
+        int bytes = new Lzf.Compressor().compress(plain, 0, 6_000, new byte[6_000], 0, 6_000);
+
+        assertThat(bytes).isBetween(3_000, 3_200);
+    }
+
+    @Test
     void givenGarbage_whenDecompressed_thenNothingButAnOutcomeComesOfIt() {
         Seeds.forEach(
                 50_000,
