@@ -121,10 +121,13 @@ public final class EntryDump {
     /// Writes a hash that every Redis version can read, and the expiry times of its fields in a trailer that only Dunlin reads.
     private static void writeTimed(HashValue hash, RdbEncoder encoder, ByteBuf out) {
         encoder.hashHeader(out, hash.shownCount());
-        hash.forEach(pair -> {
-            encoder.string(out, pair.fieldAddress(), pair.fieldBytes());
-            encoder.string(out, pair.valueAddress(), pair.valueBytes());
-        });
+        hash.forEach(pair ->
+                encoder.strings(
+                        out,
+                        pair.fieldAddress(),
+                        pair.fieldBytes(),
+                        pair.valueAddress(),
+                        pair.valueBytes()));
         int start = out.writerIndex();
         hash.forEach(pair -> {
             if (pair.timeMs() != HashValue.NO_TIME) {

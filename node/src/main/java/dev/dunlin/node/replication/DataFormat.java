@@ -17,6 +17,6 @@ public enum DataFormat {
 
     /// {@return the format with this name, in lower case as `rdb-format` has it}
     public static DataFormat of(String name) {
-        return valueOf(name.toUpperCase(Locale.ROOT).replaceAll("[-.]", "_"));
+        return valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_').replace('.', '_'));
     }
 }

@@ -63,6 +63,52 @@ public final class RdbEncoder {
 
     /// Appends a string that is in native memory.
     public void string(ByteBuf out, long address, int bytes) {
+        if (isPlain(address, bytes) && out.hasMemoryAddress()) {
+            putPlain(append(out, 1 + bytes), address, bytes);
+        } else {
+            anyString(out, address, bytes);
+        }
+    }
+
+    /// Appends two strings. Short ones are appended together, because the calls of the buffer cost more than copying them.
+    ///
+    /// @param out a buffer in native memory
+    public void strings(ByteBuf out, long first, int firstBytes, long second, int secondBytes) {
+        if (isPlain(first, firstBytes) && isPlain(second, secondBytes)) {
+            long at = append(out, 2 + firstBytes + secondBytes);
+            putPlain(putPlain(at, first, firstBytes), second, secondBytes);
+        } else {
+            string(out, first, firstBytes);
+            string(out, second, secondBytes);
+        }
+    }
+
+    /// Appends a string, and then a number as eight bytes, little-endian.
+    ///
+    /// @param out a buffer in native memory
+    public void stringAndLong(ByteBuf out, long address, int bytes, long number) {
+        if (isPlain(address, bytes)) {
+            Memory.putLong(putPlain(append(out, 1 + bytes + Long.BYTES), address, bytes), number);
+        } else {
+            anyString(out, address, bytes);
+            out.writeLongLE(number);
+        }
+    }
+
+    /// {@return whether a string is too short to be compressed, and is no integer}
+    private static boolean isPlain(long address, int bytes) {
+        return bytes < COMPRESS_BYTES_MIN
+                && (bytes == 0 || Memory.getByte(address) > '9' || !Decimal.isLong(address, bytes));
+    }
+
+    /// {@return the address after the string}
+    private static long putPlain(long at, long address, int bytes) {
+        Memory.putByte(at, (byte) bytes);
+        Memory.copy(address, at + 1, bytes);
+        return at + 1 + bytes;
+    }
+
+    private void anyString(ByteBuf out, long address, int bytes) {
         if (bytes <= INTEGER_TEXT_BYTES_MAX) {
             if (Decimal.isLong(address, bytes) && integer(out, Decimal.parseLong(address, bytes))) {
                 return;
@@ -98,9 +144,8 @@ public final class RdbEncoder {
     public void blob(ByteBuf out, int bytes, LongConsumer writer) {
         int start = out.writerIndex();
         length(out, bytes);
-        out.ensureWritable(bytes);
-        int end = out.writerIndex() + bytes;
-        long address = out.memoryAddress() + out.writerIndex();
+        long address = append(out, bytes);
+        int end = out.writerIndex();
         writer.accept(address);
         if (isCompressible(bytes)) {
             Memory.copyOut(address, plain, 0, bytes);
@@ -120,28 +165,25 @@ public final class RdbEncoder {
 
     /// Appends bytes of native memory as they are: a piece of a long string whose length was appended before.
     public void raw(ByteBuf out, long address, int bytes) {
-        out.ensureWritable(bytes);
-        int index = out.writerIndex();
         if (out.hasMemoryAddress()) {
-            Memory.copy(address, out.memoryAddress() + index, bytes);
-        } else if (out.hasArray()) {
-            Memory.copyOut(address, out.array(), out.arrayOffset() + index, bytes);
+            Memory.copy(address, append(out, bytes), bytes);
         } else {
-            byte[] copy = new byte[bytes];
-            Memory.copyOut(address, copy, 0, bytes);
-            out.setBytes(index, copy);
+            out.writeBytes(Memory.buffer(address, bytes));
         }
-        out.writerIndex(index + bytes);
+    }
+
+    /// {@return the address of so many new bytes at the end of a buffer in native memory}
+    private static long append(ByteBuf out, int bytes) {
+        int index = out.ensureWritable(bytes).writerIndex();
+        return out.writerIndex(index + bytes).memoryAddress() + index;
     }
 
     /// {@return whether the integer is short enough to be written as one}
     private static boolean integer(ByteBuf out, long value) {
         if (value == (byte) value) {
-            out.writeByte(0xc0);
-            out.writeByte((int) value);
+            out.writeShortLE(0xc0 | (int) value << Byte.SIZE);
         } else if (value == (short) value) {
-            out.writeByte(0xc1);
-            out.writeShortLE((int) value);
+            out.writeMediumLE(0xc1 | (int) value << Byte.SIZE);
         } else if (value == (int) value) {
             out.writeByte(0xc2);
             out.writeIntLE((int) value);

@@ -17,7 +17,9 @@ import dev.dunlin.store.keyspace.VectorLayout;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.offheap.NodeChain;
+import dev.dunlin.store.offheap.ScoreTree;
 import io.netty.buffer.ByteBuf;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Writes entries of the keyspace as RDB records and DUMP values, directly from native memory.
@@ -30,6 +32,8 @@ public final class EntryWriter {
 
     /// Longer values do not go into the buffers that clients need too.
     private static final int SHORT_BYTES_MAX = 256 << 10;
+
+    private static final int SCORED_ELEMENTS_PER_SCAN = 32;
 
     private final Keyspace keyspace;
     private final StreamWriter streams;
@@ -199,9 +203,32 @@ public final class EntryWriter {
                 type.writePart(to, form, node);
             }
         } else if (table(entry) != Allocator.NULL) {
-            keyspace.index().forEach(table(entry), element -> type.writePart(to, form, element));
+            IntConsumer write = element -> type.writePart(to, form, element);
+            long cursor = 0;
+            do {
+                cursor = scan(entry, cursor, write);
+            } while (cursor != 0);
             type.writeEnd(to);
         }
+    }
+
+    /// Visits some elements of a value that is a table. Those of a sorted set come in their order, in which they load much faster.
+    ///
+    /// @param cursor 0 to begin; the value must not change until the end
+    /// @return the cursor for the next call, 0 at the end
+    long scan(long entry, long cursor, IntConsumer visitor) {
+        if (Entry.kind(entry) != ValueKind.ZSET_TREE) {
+            return keyspace.index().scan(table(entry), cursor, visitor);
+        }
+        ScoreTree trees = keyspace.scores();
+        int tree = Memory.getInt(Entry.value(entry) + Integer.BYTES);
+        int[] elements =
+                new int[(int) Math.min(SCORED_ELEMENTS_PER_SCAN, trees.size(tree) - cursor)];
+        long at = trees.payloads(trees.at(tree, cursor), false, elements, elements.length);
+        for (int element : elements) {
+            visitor.accept(element);
+        }
+        return at == ScoreTree.NONE ? 0 : cursor + elements.length;
     }
 
     /// Writes a value without parts, and leaves its strings to `pieces`.

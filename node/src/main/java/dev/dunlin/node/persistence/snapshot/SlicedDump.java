@@ -213,7 +213,7 @@ public final class SlicedDump {
     }
 
     private Phase elements(long entry) {
-        position = keyspace.index().scan(EntryWriter.table(entry), position, this::element);
+        position = writer.scan(entry, position, this::element);
         if (position != 0) {
             return Phase.ELEMENTS;
         }
