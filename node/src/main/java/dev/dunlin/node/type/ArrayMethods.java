@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.type;
 
-import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.rdb.ArrayElements;
 import dev.dunlin.formats.rdb.RdbType;
 import dev.dunlin.formats.rdb.ValueSlice;
@@ -9,11 +8,11 @@ import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.store.keyspace.ArrayLayout;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.offheap.LoadedElements;
 import dev.dunlin.store.value.Values;
 import dev.dunlin.store.value.array.ArrayCursor;
 import dev.dunlin.store.value.array.ArrayNode;
 import dev.dunlin.store.value.array.ArrayValue;
-import java.util.List;
 
 /// Arrays.
 enum ArrayMethods implements TypeMethods<ValueSlice.OfArray> {
@@ -74,13 +73,10 @@ enum ArrayMethods implements TypeMethods<ValueSlice.OfArray> {
 
     @Override
     public boolean load(LoadTarget to, ValueSlice.OfArray slice) {
-        List<Blob> elements = slice.elements();
         ArrayValue array = to.open(to.values.arrays());
         array.nextInsertion(slice.nextInsertion());
-        boolean unique = true;
-        for (int i = 0; i < elements.size(); i += 2) {
-            unique &= array.set(elements.get(i).view().getLong(), elements.get(i + 1));
+        try (var elements = new LoadedElements(to.allocator, slice.elements())) {
+            return to.values.arrayLoader().addAll(array, elements);
         }
-        return unique;
     }
 }

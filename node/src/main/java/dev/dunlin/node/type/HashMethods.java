@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.rdb.FieldTtlTrailer.FieldTtl;
 import dev.dunlin.formats.rdb.RdbType;
 import dev.dunlin.formats.rdb.ValueSlice;
 import dev.dunlin.node.replication.DataFormat;
@@ -12,11 +13,13 @@ import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.TimedHash;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.offheap.LoadedElements;
 import dev.dunlin.store.offheap.NativeCopy;
 import dev.dunlin.store.value.Values;
 import dev.dunlin.store.value.collection.HashValue;
+import dev.dunlin.store.value.collection.PackLoader;
 import dev.dunlin.store.value.encoding.Pack;
-import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Hashes. Their [#partForm] is the earliest field expiry time, or [TimedHash#NEVER] if none is written.
 enum HashMethods implements TypeMethods<ValueSlice.OfHash> {
@@ -74,8 +77,13 @@ enum HashMethods implements TypeMethods<ValueSlice.OfHash> {
         long element = to.address(part);
         long timeMs = Entry.expires(element) ? Entry.expireAtMs(element) : HashValue.NO_TIME;
         timeBefore(to, form, timeMs);
-        to.string(Entry.key(element), Entry.keyBytes(element));
-        to.string(Entry.value(element), Entry.valueBytes(element));
+        to.encoder()
+                .strings(
+                        to.out(),
+                        Entry.key(element),
+                        Entry.keyBytes(element),
+                        Entry.value(element),
+                        Entry.valueBytes(element));
         timeAfter(to, form, timeMs);
     }
 
@@ -121,21 +129,67 @@ enum HashMethods implements TypeMethods<ValueSlice.OfHash> {
 
     @Override
     public boolean load(LoadTarget to, ValueSlice.OfHash slice) {
-        List<Blob> elements = slice.elements();
-        if (slice.packed()) {
-            loadListpack(to, elements.getFirst().array());
+        Blob listpack = slice.listpack();
+        if (listpack != null) {
+            loadListpack(to, listpack.array());
             return true;
         }
+        try (var elements = new LoadedElements(to.allocator, slice.elements())) {
+            return loadPack(to, slice, elements) || loadPairs(to, slice, elements);
+        }
+    }
+
+    /// {@return whether the slice is a whole small hash, which was then loaded}
+    private static boolean loadPack(
+            LoadTarget to, ValueSlice.OfHash slice, LoadedElements elements) {
+        PackLoader packs = to.values.packLoader();
+        if (slice.elements().count() != slice.count() * (slice.timed() ? 3 : 2)
+                || !to.values.hashes().loadsPacked(slice.count(), slice.elements().longest())
+                || !packs.load(
+                        elements,
+                        slice.timed() ? PackLoader.Shape.TIMED_PAIRS : PackLoader.Shape.PAIRS,
+                        bytes -> to.block(ValueKind.HASH_LISTPACK, bytes))) {
+            return false;
+        }
+        if (slice.timed()) {
+            HashValue hash = to.open(to.values.hashes());
+            for (FieldTtl time = packs.expireInOrder(hash, () -> nextTime(elements));
+                    time != null;
+                    time = nextTime(elements)) {
+                hash.expire(time.field(), time.fieldBytes(), time.timeMs());
+            }
+        }
+        return true;
+    }
+
+    /// {@return the next field that expires, or null}
+    private static @Nullable FieldTtl nextTime(LoadedElements elements) {
+        while (elements.hasNext()) {
+            long field = elements.next();
+            int bytes = elements.bytes();
+            elements.next();
+            long timeMs = elements.nextNumber();
+            if (timeMs != HashValue.NO_TIME) {
+                return new FieldTtl(field, bytes, timeMs);
+            }
+        }
+        return null;
+    }
+
+    private static boolean loadPairs(
+            LoadTarget to, ValueSlice.OfHash slice, LoadedElements elements) {
         HashValue hash = to.open(to.values.hashes());
         hash.expect(slice.count());
-        for (int i = 0; i < elements.size(); i += slice.timed() ? 3 : 2) {
-            if (!hash.put(elements.get(i), elements.get(i + 1))) {
+        while (elements.hasNext()) {
+            long field = elements.next();
+            int bytes = elements.bytes();
+            if (!hash.put(field, bytes, elements.next(), elements.bytes())) {
                 return false;
             }
             // Expired fields are loaded too. A primary deletes them later, and logs that.
-            long timeMs = slice.timed() ? elements.get(i + 2).number() : HashValue.NO_TIME;
+            long timeMs = slice.timed() ? elements.nextNumber() : HashValue.NO_TIME;
             if (timeMs != HashValue.NO_TIME) {
-                hash.expireIfPresent(elements.get(i), timeMs);
+                hash.expire(field, bytes, timeMs);
             }
         }
         return true;

@@ -9,7 +9,9 @@ import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.offheap.LoadedElements;
 import dev.dunlin.store.value.Values;
+import dev.dunlin.store.value.collection.PackLoader;
 import dev.dunlin.store.value.collection.SetValue;
 import dev.dunlin.store.value.encoding.Pack;
 
@@ -57,18 +59,36 @@ enum SetMethods implements TypeMethods<ValueSlice.OfSet> {
 
     @Override
     public boolean load(LoadTarget to, ValueSlice.OfSet slice) {
-        if (!to.isNew()) {
-            return to.open(to.values.sets()).addAll(slice.elements());
-        }
         SetValue draft = to.values.setDrafts();
-        Blob first = slice.elements().getFirst();
-        boolean unique = true;
-        switch (slice.form()) {
-            case INTSET -> draft.draftOfIntset(first);
-            case LISTPACK -> draft.draftOfListpack(first);
-            case MEMBERS -> unique = draft.draftFor(slice.count(), first).addAll(slice.elements());
+        Blob blob = slice.blob();
+        if (blob != null) {
+            to.attach(slice.intset() ? draft.draftOfIntset(blob) : draft.draftOfListpack(blob));
+            return true;
         }
-        to.attach(draft);
-        return unique;
+        try (var members = new LoadedElements(to.allocator, slice.elements())) {
+            if (to.isNew()) {
+                if (loadPack(to, slice, members)) {
+                    return true;
+                }
+                draft.draftFor(
+                        slice.count(), to.values.member().ofText(members.next(), members.bytes()));
+                boolean unique = draft.addAll(members.rewind());
+                to.attach(draft);
+                return unique;
+            }
+            return to.open(to.values.sets()).addAll(members);
+        }
+    }
+
+    /// {@return whether the slice is a whole small set, which was then loaded}
+    private static boolean loadPack(LoadTarget to, ValueSlice.OfSet slice, LoadedElements members) {
+        return slice.elements().count() == slice.count()
+                && to.values.sets().loadsPacked(slice.count(), slice.elements().longest())
+                && to.values
+                        .packLoader()
+                        .load(
+                                members,
+                                PackLoader.Shape.MEMBERS,
+                                bytes -> to.block(ValueKind.SET_LISTPACK, bytes));
     }
 }

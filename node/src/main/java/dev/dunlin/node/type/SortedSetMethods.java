@@ -10,6 +10,7 @@ import dev.dunlin.node.resp.DoubleText;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.offheap.LoadedElements;
 import dev.dunlin.store.value.Values;
 import dev.dunlin.store.value.collection.SortedSetValue;
 
@@ -45,8 +46,8 @@ enum SortedSetMethods implements TypeMethods<ValueSlice.OfSortedSet> {
     @Override
     public void writePart(RdbOutput to, long form, int part) {
         long element = to.address(part);
-        to.string(Entry.key(element), Entry.keyBytes(element));
-        to.out().writeLongLE(Memory.getLong(Entry.value(element)));
+        long score = Memory.getLong(Entry.value(element));
+        to.encoder().stringAndLong(to.out(), Entry.key(element), Entry.keyBytes(element), score);
     }
 
     @Override
@@ -56,10 +57,12 @@ enum SortedSetMethods implements TypeMethods<ValueSlice.OfSortedSet> {
 
     @Override
     public boolean load(LoadTarget to, ValueSlice.OfSortedSet slice) {
-        if (!slice.packed()) {
-            return to.open(to.values.sortedSets()).addAll(slice.elements(), slice.count());
+        Blob listpack = slice.listpack();
+        if (listpack == null) {
+            try (var elements = new LoadedElements(to.allocator, slice.elements())) {
+                return to.open(to.values.sortedSets()).addAll(elements, slice.count());
+            }
         }
-        Blob listpack = slice.elements().getFirst();
         listpack.copyTo(to.block(ValueKind.ZSET_LISTPACK, listpack.bytes()));
         to.open(to.values.sortedSets()).applyLimits();
         return true;

@@ -22,7 +22,6 @@ import io.netty.buffer.ByteBuf;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -190,8 +189,7 @@ final class Payloads implements Closeable {
 
     /// The graph is left out, because each server draws its own.
     private static void addVector(VectorElements vectors, Fingerprint to) {
-        List<Blob> parts = new ArrayList<>();
-        vectors.addTo(parts);
+        List<Blob> parts = vectors.element();
         ByteBuffer body = parts.getLast().view();
         int vectorBytes = VectorSetFormat.vectorBytes(body.get(QUANTIZATION), body.getInt(0));
         to.add(

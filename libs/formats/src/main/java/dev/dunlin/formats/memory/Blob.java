@@ -3,8 +3,6 @@ package dev.dunlin.formats.memory;
 
 import dev.dunlin.base.Invariant;
 import io.netty.buffer.ByteBuf;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -19,8 +17,7 @@ public final class Blob {
     public static final int LONG_BYTES = 1 << 20;
 
     private static final byte[] NO_BYTES = {};
-    private static final VarHandle I64 =
-            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
     public static final Blob EMPTY = of(NO_BYTES);
 
     private final byte[] array;
@@ -40,6 +37,11 @@ public final class Blob {
         return new Blob(array, null, 0, array.length);
     }
 
+    /// Takes ownership of an array, of which only the first `bytes` bytes count.
+    public static Blob ofStart(byte[] array, int bytes) {
+        return new Blob(array, null, 0, bytes);
+    }
+
     /// Refers to the readable bytes of a buffer in native memory, which the caller releases. A heap buffer is copied.
     public static Blob of(ByteBuf buffer) {
         if (buffer.hasMemoryAddress()) {
@@ -48,18 +50,6 @@ public final class Blob {
         byte[] copy = new byte[buffer.readableBytes()];
         buffer.getBytes(buffer.readerIndex(), copy);
         return of(copy);
-    }
-
-    /// {@return eight bytes, little-endian}
-    public static Blob ofNumber(long number) {
-        byte[] bytes = new byte[Long.BYTES];
-        I64.set(bytes, 0, number);
-        return of(bytes);
-    }
-
-    /// {@return what [#ofNumber] was given}
-    public long number() {
-        return (long) I64.get(array, 0);
     }
 
     public int bytes() {
@@ -81,7 +71,7 @@ public final class Blob {
     /// {@return the bytes on the Java heap, which must not be changed; long ones are copied there}
     public byte[] array() {
         if (memory == null) {
-            return array;
+            return bytes == array.length ? array : Arrays.copyOf(array, bytes);
         }
         byte[] copy = new byte[bytes];
         Memory.copyOut(address(), copy, 0, bytes);
@@ -90,7 +80,7 @@ public final class Blob {
 
     /// {@return a little-endian view of the bytes}
     public ByteBuffer view() {
-        return (memory == null ? ByteBuffer.wrap(array) : Memory.buffer(address(), bytes))
+        return (memory == null ? ByteBuffer.wrap(array, 0, bytes) : Memory.buffer(address(), bytes))
                 .order(ByteOrder.LITTLE_ENDIAN);
     }
 

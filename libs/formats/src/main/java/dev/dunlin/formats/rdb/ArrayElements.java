@@ -7,7 +7,6 @@ import dev.dunlin.formats.memory.Blob;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.math.BigDecimal;
-import java.util.List;
 
 /// The elements of an array with their indexes, in the order of the file, which may be any.
 ///
@@ -80,6 +79,14 @@ public final class ArrayElements implements RdbValue.Collection {
 
     @Override
     public boolean next() throws IOException {
+        if (!nextIndex()) {
+            return false;
+        }
+        value = readValue(readTag());
+        return true;
+    }
+
+    private boolean nextIndex() throws IOException {
         if (left == 0) {
             return false;
         }
@@ -88,15 +95,20 @@ public final class ArrayElements implements RdbValue.Collection {
         if (index == NO_INDEX) {
             throw decoder.corrupt("array: the index " + Long.toUnsignedString(index));
         }
-        int tag = decoder.readSmallNumber("array element tag");
-        value =
-                switch (tag) {
-                    case STRING, SHORT_STRING -> decoder.readBlob();
-                    case INTEGER -> text(Long.toString(decoder.input().readLong()));
-                    case FLOAT -> text(floatText(decoder.readDouble()));
-                    default -> throw decoder.corrupt("array: an element with the tag " + tag);
-                };
         return true;
+    }
+
+    private int readTag() throws IOException {
+        return decoder.readSmallNumber("array element tag");
+    }
+
+    private Blob readValue(int tag) throws IOException {
+        return switch (tag) {
+            case STRING, SHORT_STRING -> decoder.readBlob();
+            case INTEGER -> text(Long.toString(decoder.input().readLong()));
+            case FLOAT -> text(floatText(decoder.readDouble()));
+            default -> throw decoder.corrupt("array: an element with the tag " + tag);
+        };
     }
 
     /// Redis stores a value as a float only if it prints that float as the same text.
@@ -127,10 +139,19 @@ public final class ArrayElements implements RdbValue.Collection {
         return value;
     }
 
-    /// Adds the index (8 bytes, little-endian), and then the value.
+    /// Adds the index, and then the value.
     @Override
-    public void addTo(List<Blob> elements) {
-        elements.add(Blob.ofNumber(index));
-        elements.add(value);
+    public boolean addNext(ElementRun run) throws IOException {
+        if (!nextIndex()) {
+            return false;
+        }
+        run.addNumber(index);
+        int tag = readTag();
+        if (tag == STRING || tag == SHORT_STRING) {
+            decoder.readInto(run);
+        } else {
+            run.add(readValue(tag));
+        }
+        return true;
     }
 }

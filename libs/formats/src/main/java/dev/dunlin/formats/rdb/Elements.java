@@ -21,6 +21,17 @@ interface Elements {
     /// {@return the current element}
     Blob element();
 
+    /// Adds the next element to a run, and passes it. There is no current element afterwards.
+    ///
+    /// @return false after the last element
+    default boolean addNext(ElementRun run) throws IOException {
+        boolean found = next();
+        if (found) {
+            run.add(element());
+        }
+        return found;
+    }
+
     /// Skips the remaining elements.
     default void drain() throws IOException {
         while (next()) {

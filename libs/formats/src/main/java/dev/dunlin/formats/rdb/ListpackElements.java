@@ -30,13 +30,25 @@ public final class ListpackElements extends PackedElements {
     @Override
     public boolean next() {
         int lead = u8(cursor);
+        if (lead < 0x80) {
+            setInteger(lead);
+            cursor += 2;
+        } else if (lead < 0xc0) {
+            setText(cursor + 1, lead - 0x80);
+            cursor += lead - 0x7e;
+        } else {
+            return nextLonger(lead);
+        }
+        return true;
+    }
+
+    /// The rarer encodings are apart, so that the JIT can inline the usual ones.
+    private boolean nextLonger(int lead) {
         if (lead == END) {
             return false;
         }
         int encoded = (int) encodedBytes(cursor, lead);
-        if ((lead & 0xc0) == 0x80) {
-            setText(cursor + 1, encoded - 1);
-        } else if ((lead & 0xf0) == 0xe0) {
+        if ((lead & 0xf0) == 0xe0) {
             setText(cursor + 2, encoded - 2);
         } else if (lead == 0xf0) {
             setText(cursor + 5, encoded - 5);
@@ -119,24 +131,13 @@ public final class ListpackElements extends PackedElements {
                 elements++;
                 continue;
             }
-            int header = lead < 0xe0 ? 1 : lead < 0xf0 ? 2 : 5;
-            if (lead > 0xf4) {
-                throw decoder.corrupt("listpack: byte " + lead + " is no encoding, at " + index);
+            if (lead < 0x80 && 1 < end - index && u8(index + 1) == 1) {
+                index += 2;
+            } else {
+                int encoded = checkedBytes(decoder, index, lead);
+                canonical &= isShortest(index, lead, encoded);
+                index += encoded + backlenBytes(encoded);
             }
-            if (lead >= 0xe0 && lead <= 0xf0 && header > end - index) {
-                throw decoder.corrupt("listpack: element past the end, at " + index);
-            }
-            long encoded = encodedBytes(index, lead);
-            int back = backlenBytes(encoded);
-            if (encoded + back > end - index) {
-                throw decoder.corrupt("listpack: element past the end, at " + index);
-            }
-            int from = index + (int) encoded;
-            if (!isBacklen(from, back, encoded)) {
-                throw decoder.corrupt("listpack: wrong back length, at " + index);
-            }
-            canonical &= isShortest(index, lead, (int) encoded);
-            index = from + back;
             elements++;
         }
         int stated = i16(4) & 0xffff;
@@ -146,6 +147,30 @@ public final class ListpackElements extends PackedElements {
         }
         setCount(elements);
         setCanonical(canonical && stated == Math.min(elements, COUNT_UNKNOWN));
+    }
+
+    /// {@return how many bytes of encoding and data an element has, after checking that it is complete}
+    private int checkedBytes(RdbDecoder decoder, int index, int lead) throws RdbFormatException {
+        int left = blob().bytes() - 1 - index;
+        if (lead > 0xf4) {
+            throw corrupt(decoder, "byte " + lead + " is no encoding", index);
+        }
+        if (lead >= 0xe0 && lead <= 0xf0 && (lead < 0xf0 ? 2 : 5) > left) {
+            throw corrupt(decoder, "element past the end", index);
+        }
+        long encoded = encodedBytes(index, lead);
+        int back = backlenBytes(encoded);
+        if (encoded + back > left) {
+            throw corrupt(decoder, "element past the end", index);
+        }
+        if (!isBacklen(index + (int) encoded, back, encoded)) {
+            throw corrupt(decoder, "wrong back length", index);
+        }
+        return (int) encoded;
+    }
+
+    private static RdbFormatException corrupt(RdbDecoder decoder, String what, int index) {
+        return decoder.corrupt("listpack: " + what + ", at " + index);
     }
 
     /// {@return whether an integer or a long string has no shorter encoding}

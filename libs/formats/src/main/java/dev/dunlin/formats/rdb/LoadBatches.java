@@ -173,6 +173,7 @@ public final class LoadBatches {
             firstSlice = false;
         }
         if (from.hasEnded()) {
+            reader.valueEnded();
             slicer = null;
         }
     }

@@ -3,14 +3,30 @@ package dev.dunlin.formats.rdb;
 
 import dev.dunlin.formats.codec.IntegerText;
 import dev.dunlin.formats.memory.Blob;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import org.jspecify.annotations.Nullable;
 
 /// Elements packed in one blob. All of it is checked when this object is created, so reading the elements cannot fail.
 ///
 /// A subclass says where the current element is: text in the blob, or an integer.
 abstract class PackedElements implements Elements {
+    private static final VarHandle I16 =
+            MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final VarHandle I32 =
+            MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final VarHandle I64 =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
     private final Blob blob;
-    private final ByteBuffer view;
+
+    /// Empty if the blob is in native memory.
+    private final byte[] array;
+
+    /// Only for a blob in native memory, because a buffer is much slower than an array.
+    private final @Nullable ByteBuffer view;
 
     /// Where the next element starts.
     int cursor;
@@ -24,7 +40,8 @@ abstract class PackedElements implements Elements {
 
     PackedElements(Blob blob) {
         this.blob = blob;
-        this.view = blob.view();
+        this.array = (blob.isNative() ? Blob.EMPTY : blob).array();
+        this.view = blob.isNative() ? blob.view() : null;
     }
 
     @Override
@@ -84,7 +101,7 @@ abstract class PackedElements implements Elements {
             return mix(value);
         }
         if (isIntegerText(textIndex, textBytes)) {
-            return mix(IntegerText.parse(blob.array(), textIndex, textBytes));
+            return mix(IntegerText.parse(array, textIndex, textBytes));
         }
         int end = textIndex + textBytes;
         long hash = (long) textBytes << 56;
@@ -107,9 +124,7 @@ abstract class PackedElements implements Elements {
 
     /// {@return whether a text in the blob could be stored as an integer; false if the blob is not on the heap}
     final boolean isIntegerText(int index, int bytes) {
-        return u8(index) <= '9'
-                && !blob.isNative()
-                && IntegerText.isCanonical(blob.array(), index, bytes);
+        return view == null && array[index] <= '9' && IntegerText.isCanonical(array, index, bytes);
     }
 
     final void setCount(long elements) {
@@ -128,19 +143,19 @@ abstract class PackedElements implements Elements {
     }
 
     final int u8(int index) {
-        return view.get(index) & 0xff;
+        return (view == null ? array[index] : view.get(index)) & 0xff;
     }
 
     final int i16(int index) {
-        return view.getShort(index);
+        return view == null ? (short) I16.get(array, index) : view.getShort(index);
     }
 
     final int i24(int index) {
-        return (i16(index) & 0xffff) | (view.get(index + 2) << 16);
+        return (i16(index) & 0xffff) | ((byte) u8(index + 2) << 16);
     }
 
     final int i32(int index) {
-        return view.getInt(index);
+        return view == null ? (int) I32.get(array, index) : view.getInt(index);
     }
 
     final long u32(int index) {
@@ -148,6 +163,6 @@ abstract class PackedElements implements Elements {
     }
 
     final long i64(int index) {
-        return view.getLong(index);
+        return view == null ? (long) I64.get(array, index) : view.getLong(index);
     }
 }

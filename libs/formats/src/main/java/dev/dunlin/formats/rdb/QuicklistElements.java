@@ -61,6 +61,10 @@ final class QuicklistElements implements Elements {
         return leftInNode == 0;
     }
 
+    boolean isAtEnd() {
+        return isBetweenNodes() && nodesLeft == 0;
+    }
+
     /// See [RdbValue.ListElements#nextListpack].
     @Nullable Blob nextListpack(int bytesMax) throws IOException {
         if (isBetweenNodes()

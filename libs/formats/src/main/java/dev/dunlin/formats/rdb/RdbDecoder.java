@@ -8,6 +8,7 @@ import dev.dunlin.formats.codec.Lzf;
 import dev.dunlin.formats.memory.Blob;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -200,6 +201,18 @@ final class RdbDecoder {
         return Blob.of(whole);
     }
 
+    /// Same as [#readBlob], but adds the string to a run. Short strings and integers need no object for that.
+    void readInto(ElementRun run) throws IOException {
+        int lead = input.peekByte();
+        if (lead >= STRING_INT8 && lead <= STRING_INT32) {
+            run.addText(readInteger(input.readByte()));
+        } else if (lead >= 0x40
+                || lead > limits.stringBytesMax()
+                || !input.addAfterByte(lead, run)) {
+            run.add(readBlob());
+        }
+    }
+
     /// {@return a key or a name, on the Java heap}
     byte[] readString() throws IOException {
         return readString(input.readByte());
@@ -207,9 +220,7 @@ final class RdbDecoder {
 
     private byte[] readString(int lead) throws IOException {
         return switch (lead) {
-            case STRING_INT8 -> decimal((byte) input.readByte());
-            case STRING_INT16 -> decimal(input.readShort());
-            case STRING_INT32 -> decimal(input.readInt());
+            case STRING_INT8, STRING_INT16, STRING_INT32 -> decimal(readInteger(lead));
             case STRING_LZF -> {
                 int packedBytes = checkedBytes(readNumber());
                 yield readCompressed(packedBytes, readPlainBytes(packedBytes));
@@ -224,6 +235,13 @@ final class RdbDecoder {
                 yield input.readBytes(bytes);
             }
         };
+    }
+
+    private int readInteger(int lead) throws IOException {
+        if (lead == STRING_INT8) {
+            return (byte) input.readByte();
+        }
+        return lead == STRING_INT16 ? input.readShort() : input.readInt();
     }
 
     /// {@return a string of one char per byte, for names and numbers}
@@ -253,9 +271,10 @@ final class RdbDecoder {
     private byte[] readCompressed(int packedBytes, int bytes) throws IOException {
         input.expect(packedBytes);
         requireHeap(packedBytes, bytes);
-        byte[] packed = input.readBytes(packedBytes);
+        ByteBuffer packed = input.borrowBytes(packedBytes);
         byte[] plain = new byte[bytes];
-        Lzf.Outcome outcome = Lzf.decompress(packed, 0, packedBytes, plain, 0, bytes);
+        int from = packed.arrayOffset() + packed.position();
+        Lzf.Outcome outcome = Lzf.decompress(packed.array(), from, packedBytes, plain, 0, bytes);
         return switch (outcome) {
             case OK -> plain;
             case INPUT_TRUNCATED -> throw corrupt("compressed string: input ends early");
@@ -313,8 +332,7 @@ final class RdbDecoder {
     }
 
     private double parseFinite(String number) throws RdbFormatException {
-        if (number.length() <= SCORE_CHARS_MAX
-                && number.chars().allMatch(c -> "0123456789+-.eE".indexOf(c) >= 0)) {
+        if (number.length() <= SCORE_CHARS_MAX && isDecimal(number)) {
             try {
                 return Double.parseDouble(number);
             } catch (NumberFormatException e) {
@@ -322,5 +340,15 @@ final class RdbDecoder {
             }
         }
         throw corrupt("score expected, found " + number.length() + " bytes of other text");
+    }
+
+    private static boolean isDecimal(String number) {
+        for (int i = 0; i < number.length(); i++) {
+            char c = number.charAt(i);
+            if ((c < '0' || c > '9') && "+-.eE".indexOf(c) < 0) {
+                return false;
+            }
+        }
+        return true;
     }
 }

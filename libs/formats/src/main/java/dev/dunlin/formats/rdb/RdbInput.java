@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -107,6 +108,24 @@ final class RdbInput {
         return buffer[position++] & 0xff;
     }
 
+    /// {@return the next byte, which is not passed}
+    int peekByte() throws IOException {
+        require(1);
+        return buffer[position] & 0xff;
+    }
+
+    /// Passes one byte, and adds the `count` bytes after it to a run, if they are in the buffer.
+    ///
+    /// @return false if they are not; nothing is passed then
+    boolean addAfterByte(int count, ElementRun run) {
+        if (count >= limit - position) {
+            return false;
+        }
+        run.add(buffer, position + 1, count);
+        position += 1 + count;
+        return true;
+    }
+
     int readShort() throws IOException {
         require(2);
         short value = (short) I16.get(buffer, position);
@@ -130,18 +149,23 @@ final class RdbInput {
 
     /// Refuses a length that the input cannot hold.
     void expect(int count) throws RdbFormatException {
-        if (count > remainingMax()) {
+        if (count > limit - position && count > remainingMax()) {
             throw corrupt(count + " bytes announced, " + remainingMax() + " left");
         }
     }
 
     /// Reads `count` bytes; the caller has checked that its limits allow that many.
     byte[] readBytes(int count) throws IOException {
-        expect(count);
-        if (count == 0) {
-            return NO_BYTES;
+        if (count > limit - position) {
+            return readBeyondBuffer(count);
         }
-        boolean certain = count <= limit - position || remainingMax() != RdbSource.UNKNOWN;
+        position += count;
+        return count == 0 ? NO_BYTES : Arrays.copyOfRange(buffer, position - count, position);
+    }
+
+    private byte[] readBeyondBuffer(int count) throws IOException {
+        expect(count);
+        boolean certain = remainingMax() != RdbSource.UNKNOWN;
         byte[] bytes = new byte[certain ? count : Math.min(count, GROWTH_START_BYTES)];
         int filled = 0;
         while (true) {
@@ -153,6 +177,15 @@ final class RdbInput {
                 bytes = Arrays.copyOf(bytes, (int) Math.min(count, 2L * filled));
             }
         }
+    }
+
+    /// {@return the next `count` bytes, which are valid until more is read} They are copied only if they are not all in the buffer.
+    ByteBuffer borrowBytes(int count) throws IOException {
+        if (count > limit - position) {
+            return ByteBuffer.wrap(readBeyondBuffer(count));
+        }
+        position += count;
+        return ByteBuffer.wrap(buffer, position - count, count);
     }
 
     /// Skips `count` bytes.

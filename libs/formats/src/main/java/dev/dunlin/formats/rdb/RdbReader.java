@@ -210,6 +210,11 @@ public final class RdbReader implements AutoCloseable {
         }
     }
 
+    /// Says that the current value was read and checked to its end, perhaps as one blob, so that [#next] need not skip its elements.
+    void valueEnded() {
+        unread = null;
+    }
+
     /// See [ReaderMemory#retainStrings].
     List<ByteBuf> retainLongStrings() {
         return decoder.memory().retainStrings();

@@ -3,7 +3,6 @@ package dev.dunlin.formats.rdb;
 
 import dev.dunlin.formats.memory.Blob;
 import java.io.IOException;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The value of a key.
@@ -40,9 +39,11 @@ public sealed interface RdbValue
         /// Moves to the next element. Returns false after the last one.
         boolean next() throws IOException;
 
-        /// Adds the current element to a list: field and value of a hash, member and score (8 bytes, IEEE 754, little-endian) of
-        /// a sorted set, or else the element alone.
-        void addTo(List<Blob> elements);
+        /// Adds the next element to a run, and passes it: field and value of a hash, member and score (the bits of IEEE 754) of a
+        /// sorted set, or else the element alone. There is no current element afterwards.
+        ///
+        /// @return false after the last element
+        boolean addNext(ElementRun run) throws IOException;
 
         @Override
         default void drain() throws IOException {
@@ -115,9 +116,11 @@ public sealed interface RdbValue
         }
 
         @Override
-        public void addTo(List<Blob> elements) {
-            elements.add(field);
-            elements.add(value());
+        public boolean addNext(ElementRun run) throws IOException {
+            if (!elements.addNext(run)) {
+                return false;
+            }
+            return elements.addNext(run);
         }
 
         /// {@return all pairs as one listpack that passed every check and has no duplicate fields; null when the file contains
@@ -250,12 +253,16 @@ public sealed interface RdbValue
             return timeMs;
         }
 
-        /// Adds field, value and expiry time (8 bytes, little-endian).
+        /// Adds field, value and expiry time.
         @Override
-        public void addTo(List<Blob> to) {
-            to.add(field);
-            to.add(value);
-            to.add(Blob.ofNumber(timeMs));
+        public boolean addNext(ElementRun run) throws IOException {
+            if (!next()) {
+                return false;
+            }
+            run.add(field);
+            run.add(value);
+            run.addNumber(timeMs);
+            return true;
         }
     }
 
@@ -287,6 +294,11 @@ public sealed interface RdbValue
                     : null;
         }
 
+        /// {@return whether it is known that no element follows}
+        boolean isAtEnd() {
+            return elements instanceof QuicklistElements nodes && nodes.isAtEnd();
+        }
+
         /// {@return whether [#nextListpack] is worth a try}
         boolean isBetweenNodes() {
             return elements instanceof QuicklistElements nodes && nodes.isBetweenNodes();
@@ -298,8 +310,8 @@ public sealed interface RdbValue
         }
 
         @Override
-        public void addTo(List<Blob> to) {
-            to.add(element());
+        public boolean addNext(ElementRun run) throws IOException {
+            return elements.addNext(run);
         }
 
         /// {@return the current element}
@@ -339,8 +351,8 @@ public sealed interface RdbValue
         }
 
         @Override
-        public void addTo(List<Blob> to) {
-            to.add(member());
+        public boolean addNext(ElementRun run) throws IOException {
+            return elements.addNext(run);
         }
 
         /// {@return the current member}
@@ -395,9 +407,12 @@ public sealed interface RdbValue
         }
 
         @Override
-        public void addTo(List<Blob> to) {
-            to.add(member);
-            to.add(Blob.ofNumber(Double.doubleToRawLongBits(score)));
+        public boolean addNext(ElementRun run) throws IOException {
+            if (!elements.addNext(run)) {
+                return false;
+            }
+            run.addNumber(Double.doubleToRawLongBits(readScore()));
+            return true;
         }
 
         @Override
@@ -407,9 +422,7 @@ public sealed interface RdbValue
             }
             member = elements.element();
             score = readScore();
-            if (Double.isNaN(score)) {
-                throw decoder.corrupt("a score that is not a number");
-            }
+
             return true;
         }
 
@@ -439,11 +452,20 @@ public sealed interface RdbValue
         }
 
         private double readScore() throws IOException {
+            double read;
             if (isPacked()) {
                 elements.next();
-                return decoder.parseScore(elements.element());
+                read = decoder.parseScore(elements.element());
+            } else {
+                read =
+                        type == RdbType.SORTED_SET_2
+                                ? decoder.readDouble()
+                                : decoder.readTextDouble();
             }
-            return type == RdbType.SORTED_SET_2 ? decoder.readDouble() : decoder.readTextDouble();
+            if (Double.isNaN(read)) {
+                throw decoder.corrupt("a score that is not a number");
+            }
+            return read;
         }
     }
 

@@ -18,6 +18,9 @@ import java.nio.ByteBuffer;
 /// Translates a [SketchType]'s value between its form in memory and that in RDB files, where RedisBloom reads and writes it: a
 /// number for the type, then each field behind an opcode, and an opcode for the end.
 public final class SketchRecord {
+    /// The room that a buffer has at first, and at least after it has grown.
+    private static final int FIRST_BYTES = 512;
+
     /// Appends a string of a value.
     public interface Strings {
         void write(long address, int bytes);
@@ -74,7 +77,7 @@ public final class SketchRecord {
 
     /// Reads a value whose type has been read, and checks it.
     static Blob read(RdbDecoder decoder, SketchType type) throws IOException {
-        ByteBuf value = Unpooled.buffer();
+        ByteBuf value = Unpooled.buffer(FIRST_BYTES);
         value.writeByte(type.code());
         for (SketchType.Part part : type.parts()) {
             long times = part.countField() < 0 ? 1 : field(value, part.countField());
@@ -92,7 +95,10 @@ public final class SketchRecord {
             value.writeZero((int) unused * 8);
         }
         ModuleData.expect(decoder, ModuleData.END);
-        Blob bytes = Blob.of(value);
+        Blob bytes =
+                value.hasArray()
+                        ? Blob.ofStart(value.array(), value.writerIndex())
+                        : Blob.of(value);
         if (type == SketchType.T_DIGEST) {
             TDigestLayout.addSingle(bytes.view());
         }
@@ -157,7 +163,16 @@ public final class SketchRecord {
                 && value.getByte(0) != SketchType.TOP_K.code()) {
             throw decoder.unsupported(Unsupported.LONG_SKETCH);
         }
-        return decoder.memory().growString(value, more);
+        if (more <= value.writableBytes()) {
+            return value;
+        }
+        ByteBuf grown = decoder.memory().growString(value, more);
+        // Not the next power of two, because most of a sketch is one string.
+        return grown.hasArray()
+                ? grown.capacity(
+                        Math.max(2 * grown.writerIndex(), grown.writerIndex() + (int) more)
+                                + FIRST_BYTES)
+                : grown;
     }
 
     private static int opcode(char field) {

@@ -33,6 +33,16 @@ final class StringElements implements Elements {
     }
 
     @Override
+    public boolean addNext(ElementRun run) throws IOException {
+        if (left == 0) {
+            return false;
+        }
+        left--;
+        decoder.readInto(run);
+        return true;
+    }
+
+    @Override
     public Blob element() {
         return element;
     }

@@ -55,22 +55,14 @@ public final class ValueCommands {
 
     /// Any collection but a vector set, which has no such commands.
     public void collection(byte[] key, RdbValue.Collection from) throws IOException {
-        List<Blob> items = new ArrayList<>();
         boolean more = true;
         while (more) {
-            items.clear();
-            int count = 0;
-            long bytes = 0;
-            while (count < ITEMS && bytes < COMMAND_BYTES && (more = from.next())) {
-                int first = items.size();
-                from.addTo(items);
-                for (int i = first; i < items.size(); i++) {
-                    bytes += items.get(i).bytes();
-                }
-                count++;
+            var items = new ElementRun(0);
+            for (int i = 0; more && i < ITEMS && items.contentBytes() < COMMAND_BYTES; i++) {
+                more = from.addNext(items);
             }
-            if (!items.isEmpty()) {
-                piece(key, from, items);
+            if (items.count() > 0) {
+                piece(key, from, items.toList());
             }
         }
         if (from instanceof ArrayElements array && array.nextInsertion() != 0) {

@@ -4,7 +4,6 @@ package dev.dunlin.formats.rdb;
 import dev.dunlin.base.Invariant;
 import dev.dunlin.formats.memory.Blob;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +15,10 @@ public final class ValueSlicer {
     private final int overheadBytes;
     private final int packedBytesMax;
     private long sliceBytes;
+
+    /// A run begins as large as the previous one has become.
+    private int lastRunBytes = 512;
+
     private boolean begun;
     private boolean ended;
 
@@ -81,52 +84,39 @@ public final class ValueSlicer {
         Blob blob = begun ? null : from.blob();
         begun = true;
         if (blob != null && blob.bytes() <= packedBytesMax) {
-            return whole(slice(from, List.of(blob), true), blob.bytes());
+            return whole(slice(from, new ElementRun(0), blob), blob.bytes());
         }
         RdbValue.ListElements list = from instanceof RdbValue.ListElements it ? it : null;
         Blob node = list == null ? null : list.nextListpack(packedBytesMax);
-        if (node != null) {
+        if (list != null && node != null) {
+            ended = list.isAtEnd();
             sliceBytes = (long) node.bytes() + overheadBytes;
-            return slice(from, List.of(node), true);
+            return new ValueSlice.OfList(List.of(node), true);
         }
-        List<Blob> taken = new ArrayList<>();
-        sliceBytes = 0;
+        var taken = new ElementRun(lastRunBytes);
         // Take at least one element, because a key as long as a batch would
         // never get any further otherwise.
         do {
-            int before = taken.size();
-            ended = !from.next();
-            if (!ended) {
-                from.addTo(taken);
-            }
-            for (int i = before; i < taken.size(); i++) {
-                sliceBytes += (long) taken.get(i).bytes() + overheadBytes;
-            }
+            ended = !from.addNext(taken);
+            sliceBytes = taken.contentBytes() + (long) taken.count() * overheadBytes;
         } while (!ended && sliceBytes < bytesMax && (list == null || !list.isBetweenNodes()));
-        return taken.isEmpty() ? null : slice(from, taken, false);
+        lastRunBytes = taken.bytes();
+        return taken.count() == 0 ? null : slice(from, taken, null);
     }
 
-    private static ValueSlice slice(RdbValue.Collection from, List<Blob> taken, boolean packed) {
+    private static ValueSlice slice(
+            RdbValue.Collection from, ElementRun taken, @Nullable Blob blob) {
         return switch (from) {
-            case RdbValue.HashPairs all -> new ValueSlice.OfHash(taken, all.count(), false, packed);
+            case RdbValue.HashPairs all -> new ValueSlice.OfHash(taken, all.count(), false, blob);
             case RdbValue.TimedHashPairs all ->
-                    new ValueSlice.OfHash(taken, all.count(), true, false);
-            case RdbValue.ListElements _ -> new ValueSlice.OfList(taken, packed);
+                    new ValueSlice.OfHash(taken, all.count(), true, null);
+            case RdbValue.ListElements _ -> new ValueSlice.OfList(taken.toList(), false);
             case RdbValue.SetMembers all ->
-                    new ValueSlice.OfSet(taken, all.count(), form(all, packed));
-            case RdbValue.ScoredMembers all ->
-                    new ValueSlice.OfSortedSet(taken, all.count(), packed);
+                    new ValueSlice.OfSet(
+                            taken, all.count(), blob, all.type() == RdbType.SET_INTSET);
+            case RdbValue.ScoredMembers all -> new ValueSlice.OfSortedSet(taken, all.count(), blob);
             case ArrayElements all -> new ValueSlice.OfArray(taken, all.nextInsertion());
-            case VectorElements _ -> new ValueSlice.OfVectorSet(taken);
+            case VectorElements _ -> new ValueSlice.OfVectorSet(taken.toList());
         };
-    }
-
-    private static ValueSlice.OfSet.Form form(RdbValue.SetMembers set, boolean packed) {
-        if (!packed) {
-            return ValueSlice.OfSet.Form.MEMBERS;
-        }
-        return set.type() == RdbType.SET_INTSET
-                ? ValueSlice.OfSet.Form.INTSET
-                : ValueSlice.OfSet.Form.LISTPACK;
     }
 }

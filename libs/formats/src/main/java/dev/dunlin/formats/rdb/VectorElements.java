@@ -145,11 +145,18 @@ public final class VectorElements implements RdbValue.Collection {
         body = Blob.of(made.array());
     }
 
+    /// {@return name, attribute and body of the current element}
+    public List<Blob> element() {
+        return List.of(name, attribute, body);
+    }
+
     @Override
-    public void addTo(List<Blob> elements) {
-        elements.add(name);
-        elements.add(attribute);
-        elements.add(body);
+    public boolean addNext(ElementRun run) throws IOException {
+        if (!next()) {
+            return false;
+        }
+        element().forEach(run::add);
+        return true;
     }
 
     private int small(String what, int min, int max) throws IOException {

@@ -2,6 +2,7 @@
 package dev.dunlin.formats.rdb;
 
 import static dev.dunlin.formats.rdb.RdbText.hex;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -52,11 +53,13 @@ class LoadBatchesTest {
                     case LoadStep.Put(var key, ValueSlice.OfString string, _) ->
                             entries.add(head(key) + "string " + hex(string.piece()));
                     case LoadStep.Put(var key, ValueSlice.OfSet set, _)
-                            when set.form() == ValueSlice.OfSet.Form.INTSET ->
+                            when set.blob() != null && set.intset() ->
                             entries.add(head(key) + RdbType.SET_INTSET);
-                    case LoadStep.Put(var key, ValueSlice.OfHash hash, _) when hash.packed() ->
-                            entries.add(head(key) + packedHash(hash.elements().getFirst()));
-                    case LoadStep.Put(var key, ValueSlice.OfHash(var elements, _, _, _), _) -> {
+                    case LoadStep.Put(var key, ValueSlice.OfHash hash, _)
+                            when hash.listpack() != null ->
+                            entries.add(head(key) + packedHash(requireNonNull(hash.listpack())));
+                    case LoadStep.Put(var key, ValueSlice.OfHash(var run, _, _, _), _) -> {
+                        List<Blob> elements = run.toList();
                         collection = key;
                         for (int i = 0; i < elements.size(); i += 2) {
                             pairs.add(hex(elements.get(i)) + "=" + hex(elements.get(i + 1)));

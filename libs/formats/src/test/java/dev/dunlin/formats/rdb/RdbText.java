@@ -137,7 +137,7 @@ public final class RdbText {
             case VectorElements vectors -> {
                 List<Blob> parts = new ArrayList<>();
                 while (vectors.next()) {
-                    vectors.addTo(parts);
+                    parts.addAll(vectors.element());
                 }
                 parts.forEach(part -> elements.add(hex(part)));
                 yield "vectorset " + String.join(" ", elements);

@@ -3,9 +3,11 @@ package dev.dunlin.store.value;
 
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.offheap.ScratchRegion;
+import dev.dunlin.store.value.array.ArrayLoader;
 import dev.dunlin.store.value.array.ArrayValue;
 import dev.dunlin.store.value.collection.HashValue;
 import dev.dunlin.store.value.collection.ListValue;
+import dev.dunlin.store.value.collection.PackLoader;
 import dev.dunlin.store.value.collection.SetLimits;
 import dev.dunlin.store.value.collection.SetMember;
 import dev.dunlin.store.value.collection.SetValue;
@@ -40,6 +42,8 @@ public final class Values {
     private final StreamValue streams;
     private final StreamBuilder streamBuilder;
     private final ArrayValue arrays;
+    private final ArrayLoader arrayLoader;
+    private final PackLoader packLoader;
     private final BloomFilter bloomFilters;
     private final CountMinSketch countMinSketches;
     private final TopK topKs;
@@ -64,6 +68,8 @@ public final class Values {
         this.streams = new StreamValue(keyspace);
         this.streamBuilder = new StreamBuilder(keyspace);
         this.arrays = new ArrayValue(keyspace);
+        this.arrayLoader = new ArrayLoader(keyspace);
+        this.packLoader = new PackLoader(keyspace);
         this.bloomFilters = new BloomFilter(keyspace);
         this.countMinSketches = new CountMinSketch(keyspace);
         this.topKs = new TopK(keyspace);
@@ -141,6 +147,14 @@ public final class Values {
 
     public ArrayValue arrays() {
         return arrays;
+    }
+
+    public ArrayLoader arrayLoader() {
+        return arrayLoader;
+    }
+
+    public PackLoader packLoader() {
+        return packLoader;
     }
 
     public JsonValue documents() {

@@ -104,7 +104,7 @@ final class RestoredValue {
             if (slice != null) {
                 requireRoom(slicer.sliceBytes());
                 require(TypeMethods.loadAny(to, slice));
-                if (slice instanceof ValueSlice.OfHash pairs && pairs.packed()) {
+                if (slice instanceof ValueSlice.OfHash pairs && pairs.listpack() != null) {
                     // Unlike a hash from a file, it stays packed only within the limits of this
                     // node.
                     to.open(ctx.values().hashes()).applyLimits();
@@ -123,17 +123,17 @@ final class RestoredValue {
             return true;
         }
         HashValue made = ctx.values().hashes().open(drafts, 0, ref, hash);
-        long work = 0;
-        while (work < SLICE_BYTES) {
-            FieldTtlTrailer.FieldTtl time = times.get();
-            if (time == null) {
-                return true;
-            }
+        FieldTtlTrailer.FieldTtl time = ctx.values().packLoader().expireInOrder(made, times);
+        ref = made.ref();
+        for (long work = 0; time != null; time = times.get()) {
             made.expireIfPresent(time.field(), time.fieldBytes(), time.timeMs());
-            work += (long) ELEMENT_BYTES + time.fieldBytes();
             ref = made.ref();
+            work += (long) ELEMENT_BYTES + time.fieldBytes();
+            if (work >= SLICE_BYTES) {
+                return false;
+            }
         }
-        return false;
+        return true;
     }
 
     /// Puts the complete value into the client's database, where its key must not exist.

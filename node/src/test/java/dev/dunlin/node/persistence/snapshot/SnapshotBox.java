@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.node.replication.DataFormat;
@@ -163,7 +162,7 @@ final class SnapshotBox implements AutoCloseable {
 
     void hexpire(int db, String key, String field, long atMs) {
         if (open(look(db, key), hashes, ValueKind::isHash)) {
-            hashes.expireIfPresent(Blob.of(field.getBytes(ISO_8859_1)), atMs);
+            hashes.expireIfPresent(fieldScratch, text(field, fieldScratch), atMs);
         }
     }
 

@@ -92,6 +92,18 @@ public final class ArrayNode {
         return unsigned(row(content, low)) == offset ? low : ~low;
     }
 
+    /// Writes a whole node from the first `count` of these indexes, addresses and lengths.
+    static void write(long content, long[] indexes, long[] values, int[] lengths, int count) {
+        Memory.putLong(content, indexes[0]);
+        Memory.putShort(content + COUNT, (short) count);
+        int start = 0;
+        for (int i = 0; i < count; i++) {
+            putRow(content, i, (int) (indexes[i] - indexes[0]), start);
+            Memory.copy(values[i], row(content, count) + start, lengths[i]);
+            start += lengths[i];
+        }
+    }
+
     static void writeEmpty(long content, long firstIndex) {
         Memory.putLong(content, firstIndex);
         Memory.putShort(content + COUNT, (short) 0);

@@ -234,6 +234,11 @@ final class ArrayNodes {
         return bytes - removedBytes + added * ArrayNode.ROW_BYTES + valueBytes;
     }
 
+    /// Appends a node that is in no chain.
+    void append(long array, int node) {
+        link(array, NodeChain.last(array), node);
+    }
+
     /// Appends a copy of another array's node.
     void appendCopy(long array, int node) {
         int bytes = chains.bytes(node);

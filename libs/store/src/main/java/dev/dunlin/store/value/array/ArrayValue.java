@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.store.value.array;
 
-import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.store.keyspace.ArrayLayout;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Allocator;
-import dev.dunlin.store.offheap.NativeCopy;
 import dev.dunlin.store.offheap.NodeChain;
 import dev.dunlin.store.value.collection.OpenValue;
 import dev.dunlin.store.value.stream.Texts;
@@ -150,16 +148,6 @@ public final class ArrayValue extends OpenValue<ArrayValue> {
             addToCount(array, 1);
         }
         return fresh;
-    }
-
-    /// Same as [#set(long, long, int)], for a value from a file.
-    public boolean set(long index, Blob value) {
-        if (value.isNative()) {
-            return set(index, value.address(), value.bytes());
-        }
-        try (var copy = new NativeCopy(allocator, value.array())) {
-            return set(index, copy.address(), value.bytes());
-        }
     }
 
     /// Removes the elements from one index to a higher one, both included. The caller deletes the key if none is left.

@@ -2,7 +2,6 @@
 package dev.dunlin.store.value.collection;
 
 import dev.dunlin.base.HeapBudget;
-import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.store.keyspace.Keyspace;
@@ -11,7 +10,6 @@ import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.offheap.HashIndex;
-import dev.dunlin.store.offheap.NativeCopy;
 import dev.dunlin.store.value.encoding.ListpackElement;
 import dev.dunlin.store.value.encoding.Pack;
 import dev.dunlin.store.value.encoding.PackIndex;
@@ -381,6 +379,11 @@ public final class HashValue extends OpenValue<HashValue> {
         }
     }
 
+    /// {@return whether this many pairs, whose longest field or value has `longest` bytes, fit into a small hash}
+    public boolean loadsPacked(long pairs, int longest) {
+        return pairs <= packedPairsMax && longest <= packedBytesMax;
+    }
+
     /// Makes a hash that was loaded as one pack large if it exceeds the limits.
     public void applyLimits() {
         if (count() > packedPairsMax || Pack.longestText(pack()) > packedBytesMax) {
@@ -424,15 +427,6 @@ public final class HashValue extends OpenValue<HashValue> {
         return put(true);
     }
 
-    /// Sets a field and removes its expiry.
-    ///
-    /// @return whether it is new
-    public boolean put(Blob field, Blob value) {
-        fieldElement.of(field);
-        valueElement.of(value);
-        return put(false);
-    }
-
     /// Sets when a field expires. The field must be there.
     ///
     /// @param atMs Unix time, or [#NO_TIME]
@@ -470,12 +464,6 @@ public final class HashValue extends OpenValue<HashValue> {
             expire(field, bytes, atMs);
         }
         return present;
-    }
-
-    /// Same as [#expireIfPresent(long, int, long)], for a field from a file or a payload.
-    public boolean expireIfPresent(Blob field, long atMs) {
-        return NativeCopy.withAddress(
-                allocator, field, address -> expireIfPresent(address, field.bytes(), atMs));
     }
 
     /// Removes a field. The caller must delete the hash when it has no fields left.

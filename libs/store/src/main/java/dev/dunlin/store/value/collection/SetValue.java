@@ -10,13 +10,13 @@ import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.offheap.HashIndex;
+import dev.dunlin.store.offheap.LoadedElements;
 import dev.dunlin.store.value.encoding.Intset;
 import dev.dunlin.store.value.encoding.Listpack;
 import dev.dunlin.store.value.encoding.ListpackElement;
 import dev.dunlin.store.value.encoding.Pack;
 import dev.dunlin.store.value.encoding.PackIndex;
 import java.util.Arrays;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
@@ -194,11 +194,16 @@ public final class SetValue extends OpenValue<SetValue> {
     /// Begins an empty draft for a set that is being loaded. One that will be large is large from the start.
     ///
     /// @param first the member that will be added first
-    public SetValue draftFor(long members, Blob first) {
+    public SetValue draftFor(long members, SetMember first) {
         boolean large =
                 members > limits.packedEntries()
-                        && (members > limits.intsetEntries() || !element.of(first).isInteger());
+                        && (members > limits.intsetEntries() || !first.isInteger());
         return large ? draftTable(members) : draft(ValueKind.SET_INTSET);
+    }
+
+    /// {@return whether this many members, of which the longest has `longest` bytes, fit into a pack}
+    public boolean loadsPacked(long members, int longest) {
+        return members <= limits.packedEntries() && longest <= limits.packedBytes();
     }
 
     private void draft(int kind, int bytes) {
@@ -437,12 +442,10 @@ public final class SetValue extends OpenValue<SetValue> {
     /// Adds members that come from a file or another node.
     ///
     /// @return whether all of them are new
-    public boolean addAll(List<Blob> members) {
+    public boolean addAll(LoadedElements members) {
         boolean unique = true;
-        try (var texts = new NativeTexts(allocator, members)) {
-            for (Blob member : members) {
-                unique &= add(given.ofText(texts.address(member), member.bytes()));
-            }
+        while (members.hasNext()) {
+            unique &= add(given.ofText(members.next(), members.bytes()));
         }
         return unique;
     }

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.store.value.collection;
 
-import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.offheap.HashIndex;
+import dev.dunlin.store.offheap.LoadedElements;
 import dev.dunlin.store.offheap.OrderedTree;
 import dev.dunlin.store.offheap.OrderedTree.Tie;
 import dev.dunlin.store.offheap.ScoreTree;
@@ -15,7 +15,6 @@ import dev.dunlin.store.value.encoding.Listpack;
 import dev.dunlin.store.value.encoding.ListpackElement;
 import dev.dunlin.store.value.encoding.PackIndex;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
@@ -474,21 +473,15 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
     /// @param elements each member, followed by the bits of its score
     /// @param total how many members the set will have in the end
     /// @return whether all of them are new
-    public boolean addAll(List<Blob> elements, long total) {
-        int longest = 0;
-        for (int i = 0; i < elements.size(); i += 2) {
-            longest = Math.max(longest, elements.get(i).bytes());
-        }
-        expect(total, longest);
-        try (var texts = new NativeTexts(allocator, elements)) {
-            for (int i = 0; i < elements.size(); i += 2) {
-                long member = texts.address(elements.get(i));
-                int bytes = elements.get(i).bytes();
-                if (find(member, bytes)) {
-                    return false;
-                }
-                add(member, bytes, Double.longBitsToDouble(elements.get(i + 1).number()));
+    public boolean addAll(LoadedElements elements, long total) {
+        expect(total, elements.run().longest());
+        while (elements.hasNext()) {
+            long member = elements.next();
+            int bytes = elements.bytes();
+            if (find(member, bytes)) {
+                return false;
             }
+            add(member, bytes, Double.longBitsToDouble(elements.nextNumber()));
         }
         return true;
     }
