@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.store.keyspace.Defragmenter;
 import dev.dunlin.store.keyspace.ValueParts;
 import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.offheap.SlabAllocator;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;
 import java.util.Random;
@@ -38,6 +39,22 @@ class LargeValueTest {
 
             assertThat(work).isLessThan(2 * 16 * bytes);
             assertThat(node.call("MEMORY USAGE a").integer()).isLessThan(bytes * 13 / 10);
+        }
+    }
+
+    @Test
+    void givenAFullRegion_whenARestoredValueFitsWithoutSpareRoom_thenItIsAccepted() {
+        try (var node = new CommandHarness(SlabAllocator.create(32 << 20))) {
+            Client client = node.client();
+            node.call(client, "SETRANGE", "grown", "8000000", "x");
+            node.call(client, "SETRANGE", "behind", "1200000", "x");
+            node.call(client, "SETRANGE", "grown", "8100000", "x");
+            for (int i = 0; node.keyspace.usedBytes() < 61 << 19; i++) {
+                node.call(client, "SETRANGE", "filler" + i, "200000", "x");
+            }
+            String payload = node.call(client, "DUMP", "behind").string();
+
+            assertThat(node.call(client, "RESTORE", "k", "0", payload).text()).isEqualTo("OK");
         }
     }
 

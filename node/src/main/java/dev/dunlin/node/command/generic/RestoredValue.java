@@ -153,11 +153,9 @@ final class RestoredValue {
     }
 
     private void requireRoom(long bytes) {
-        long roomBytes =
-                keyspace.regionBytes()
-                        - keyspace.regionBytes() / RESERVED_PART
-                        - keyspace.usedBytes();
-        if (bytes > roomBytes && !ctx.client().fromPrimary()) {
+        long usedBytesMax = keyspace.regionBytes() - keyspace.regionBytes() / RESERVED_PART - bytes;
+        if (!keyspace.releaseSpareUntil(() -> keyspace.usedBytes() <= usedBytesMax)
+                && !ctx.client().fromPrimary()) {
             throw new CommandException(RespError.OOM);
         }
     }
