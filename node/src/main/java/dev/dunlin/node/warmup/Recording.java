@@ -128,10 +128,8 @@ public final class Recording {
                     boolean _ = client.succeeds("BGSAVE");
                 }
             }
-            client.await("SAVE");
-
-            // Save and load the data set as well, so that later starts with large files are fast.
-            client.ask("DEBUG RELOAD", "FLUSHALL");
+            LoadExercise.run(client, ROUNDS / 2);
+            client.ask("FLUSHALL");
         }
     }
 }

@@ -136,7 +136,8 @@ final class UsualRequests {
         }
     }
 
-    private static String word(String script) {
+    /// {@return a script as one word of a [Pipeline]}
+    static String word(String script) {
         return script.replace(' ', '\t');
     }
 }

@@ -52,6 +52,20 @@ class ExerciseTest {
         }
     }
 
+    @Test
+    void givenTheRecordedDataSet_whenItIsReloaded_thenItHasLargeAndSmallValues()
+            throws IOException {
+        try (var nodes = new ScratchNodes(List.of("--enable-debug-command", "yes"))) {
+            ScratchNode node = nodes.startAlone();
+            try (var client = node.connect()) {
+                LoadExercise.run(client, 2);
+            }
+
+            assertThat(ask(node, "OBJECT ENCODING sorted:1")).contains("skiplist");
+            assertThat(ask(node, "OBJECT ENCODING sorted:2")).contains("listpack");
+        }
+    }
+
     /// The owner starts first, and compares its data with the replica's before it serves.
     @Test
     void givenAClusterWithAReplica_whenItHasStarted_thenItServes() throws IOException {
