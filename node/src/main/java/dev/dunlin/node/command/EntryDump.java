@@ -131,8 +131,7 @@ public final class EntryDump {
         int start = out.writerIndex();
         hash.forEach(pair -> {
             if (pair.timeMs() != HashValue.NO_TIME) {
-                FieldTtlTrailer.add(
-                        encoder, out, pair.fieldAddress(), pair.fieldBytes(), pair.timeMs());
+                FieldTtlTrailer.add(out, pair.fieldAddress(), pair.fieldBytes(), pair.timeMs());
             }
         });
         FieldTtlTrailer.end(out, start);

@@ -43,14 +43,19 @@ public final class ElementRun {
 
     public void add(Blob string) {
         if (string.isNative() || string.bytes() >= Blob.LONG_BYTES) {
-            int at = append(0);
-            I32.set(packed, at - HEADER_BYTES, LONG);
-            longStrings.add(string);
-            contentBytes += string.bytes();
-            longest = Math.max(longest, string.bytes());
+            addUncopied(string);
         } else {
             add(string.array(), 0, string.bytes());
         }
+    }
+
+    /// Adds a string as a long one, whatever its length.
+    void addUncopied(Blob string) {
+        int at = append(0);
+        I32.set(packed, at - HEADER_BYTES, LONG);
+        longStrings.add(string);
+        contentBytes += string.bytes();
+        longest = Math.max(longest, string.bytes());
     }
 
     void add(byte[] source, int index, int length) {

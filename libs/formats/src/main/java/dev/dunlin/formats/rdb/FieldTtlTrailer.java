@@ -47,11 +47,12 @@ public final class FieldTtlTrailer {
         at = bytes < 0 || bytes > to ? to : to - bytes;
     }
 
-    /// Appends a field that is in native memory.
-    public static void add(RdbEncoder encoder, ByteBuf out, long field, int bytes, long timeMs) {
-        out.writeIntLE(bytes);
-        encoder.raw(out, field, bytes);
-        out.writeLongLE(timeMs);
+    /// Appends a field. Both it and the buffer are in native memory.
+    public static void add(ByteBuf out, long field, int bytes, long timeMs) {
+        long at = RdbEncoder.append(out, FIELD_BYTES_MIN + bytes);
+        Memory.putInt(at, bytes);
+        Memory.copy(field, at + Integer.BYTES, bytes);
+        Memory.putLong(at + Integer.BYTES + bytes, timeMs);
     }
 
     /// Ends a trailer whose fields were written from `start` on, if there are any.

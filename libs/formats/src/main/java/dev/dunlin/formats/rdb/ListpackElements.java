@@ -131,8 +131,10 @@ public final class ListpackElements extends PackedElements {
                 elements++;
                 continue;
             }
-            if (lead < 0x80 && 1 < end - index && u8(index + 1) == 1) {
-                index += 2;
+            int size = shortIntegerBytes(lead);
+            if (size > 0 && size < end - index && u8(index + size) == size) {
+                canonical &= size == 1 || size == integerBytes(integer(index, lead));
+                index += size + 1;
             } else {
                 int encoded = checkedBytes(decoder, index, lead);
                 canonical &= isShortest(index, lead, encoded);
@@ -147,6 +149,14 @@ public final class ListpackElements extends PackedElements {
         }
         setCount(elements);
         setCanonical(canonical && stated == Math.min(elements, COUNT_UNKNOWN));
+    }
+
+    /// {@return the size of an integer of up to 32 bits that begins with this byte, or 0 for another element}
+    private static int shortIntegerBytes(int lead) {
+        if (lead >= 0xf1) {
+            return lead <= 0xf3 ? lead - 0xf1 + 3 : 0;
+        }
+        return lead < 0x80 ? 1 : (lead & 0xe0) == 0xc0 ? 2 : 0;
     }
 
     /// {@return how many bytes of encoding and data an element has, after checking that it is complete}

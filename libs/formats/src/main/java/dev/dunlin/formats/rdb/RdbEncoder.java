@@ -95,10 +95,10 @@ public final class RdbEncoder {
         }
     }
 
-    /// {@return whether a string is too short to be compressed, and is no integer}
+    /// {@return whether a string is too short to be compressed, and surely no integer}
     private static boolean isPlain(long address, int bytes) {
         return bytes < COMPRESS_BYTES_MIN
-                && (bytes == 0 || Memory.getByte(address) > '9' || !Decimal.isLong(address, bytes));
+                && (bytes == 0 || bytes > INTEGER_TEXT_BYTES_MAX || Memory.getByte(address) > '9');
     }
 
     /// {@return the address after the string}
@@ -173,7 +173,7 @@ public final class RdbEncoder {
     }
 
     /// {@return the address of so many new bytes at the end of a buffer in native memory}
-    private static long append(ByteBuf out, int bytes) {
+    static long append(ByteBuf out, int bytes) {
         int index = out.ensureWritable(bytes).writerIndex();
         return out.writerIndex(index + bytes).memoryAddress() + index;
     }
@@ -184,6 +184,10 @@ public final class RdbEncoder {
             out.writeShortLE(0xc0 | (int) value << Byte.SIZE);
         } else if (value == (short) value) {
             out.writeMediumLE(0xc1 | (int) value << Byte.SIZE);
+        } else if (value == (int) value && out.hasMemoryAddress()) {
+            long at = append(out, 1 + Integer.BYTES);
+            Memory.putByte(at, (byte) 0xc2);
+            Memory.putInt(at + 1, (int) value);
         } else if (value == (int) value) {
             out.writeByte(0xc2);
             out.writeIntLE((int) value);

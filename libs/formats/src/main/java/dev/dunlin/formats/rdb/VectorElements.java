@@ -155,7 +155,8 @@ public final class VectorElements implements RdbValue.Collection {
         if (!next()) {
             return false;
         }
-        element().forEach(run::add);
+        // Their receiver wants them as objects.
+        element().forEach(run::addUncopied);
         return true;
     }
 

@@ -202,12 +202,14 @@ public final class EntryWriter {
                     node = keyspace.chains().next(node)) {
                 type.writePart(to, form, node);
             }
-        } else if (table(entry) != Allocator.NULL) {
+        } else if (Entry.kind(entry) == ValueKind.ZSET_TREE) {
             IntConsumer write = element -> type.writePart(to, form, element);
             long cursor = 0;
             do {
                 cursor = scan(entry, cursor, write);
             } while (cursor != 0);
+        } else if (table(entry) != Allocator.NULL) {
+            keyspace.index().forEach(table(entry), element -> type.writePart(to, form, element));
             type.writeEnd(to);
         }
     }

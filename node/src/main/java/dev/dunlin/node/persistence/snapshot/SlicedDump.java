@@ -240,7 +240,7 @@ public final class SlicedDump {
         long field = keyspace.allocator().address(ref);
         if (Entry.expires(field)) {
             FieldTtlTrailer.add(
-                    encoder, out, Entry.key(field), Entry.keyBytes(field), Entry.expireAtMs(field));
+                    out, Entry.key(field), Entry.keyBytes(field), Entry.expireAtMs(field));
         }
         work += ELEMENT_BYTES;
     }
