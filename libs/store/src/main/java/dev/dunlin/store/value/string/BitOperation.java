@@ -25,7 +25,7 @@ public enum BitOperation {
 
     private static final int BLOCK_WORDS = 512;
 
-    /// Fewer words bypass the vector loops. The JIT would not vectorize a loop that it has seen to be short.
+    /// Fewer words bypass the vector loops. The JIT would not vectorize a loop that it has seen to be short, or to have no turn.
     private static final int LOOP_WORDS_MIN = 64;
 
     /// A function of two bits, as a sum modulo 2 of some of four terms. So one loop serves all of them.
@@ -134,8 +134,11 @@ public enum BitOperation {
         int leftBytes = parts.bytes(source + 1);
         int rightBytes = parts.bytes(source);
         int whole = loopWords(Math.min(leftBytes, rightBytes));
-        for (int i = 0; i < whole; i++) {
-            block[i] = gate.apply(Memory.getLong(left + 8L * i), Memory.getLong(right + 8L * i));
+        if (whole > 0) {
+            for (int i = 0; i < whole; i++) {
+                block[i] =
+                        gate.apply(Memory.getLong(left + 8L * i), Memory.getLong(right + 8L * i));
+            }
         }
         for (int i = whole, words = parts.words(); i < words; i++) {
             block[i] = gate.apply(padded(left, leftBytes, i), padded(right, rightBytes, i));
@@ -149,11 +152,13 @@ public enum BitOperation {
         int leftBytes = parts.bytes(source + 1);
         int rightBytes = parts.bytes(source);
         int whole = loopWords(Math.min(leftBytes, rightBytes));
-        for (int i = 0; i < whole; i++) {
-            block[i] =
-                    second.apply(
-                            gate.apply(block[i], Memory.getLong(left + 8L * i)),
-                            Memory.getLong(right + 8L * i));
+        if (whole > 0) {
+            for (int i = 0; i < whole; i++) {
+                block[i] =
+                        second.apply(
+                                gate.apply(block[i], Memory.getLong(left + 8L * i)),
+                                Memory.getLong(right + 8L * i));
+            }
         }
         for (int i = whole, words = parts.words(); i < words; i++) {
             block[i] =
@@ -168,8 +173,10 @@ public enum BitOperation {
         long source = parts.address(0);
         int bytes = parts.bytes(0);
         int whole = loopWords(bytes);
-        for (int i = 0; i < whole; i++) {
-            block[i] = gate.apply(block[i], Memory.getLong(source + 8L * i));
+        if (whole > 0) {
+            for (int i = 0; i < whole; i++) {
+                block[i] = gate.apply(block[i], Memory.getLong(source + 8L * i));
+            }
         }
         for (int i = whole, words = parts.words(); i < words; i++) {
             block[i] = gate.apply(block[i], padded(source, bytes, i));
@@ -182,10 +189,12 @@ public enum BitOperation {
         long middle = parts.address(1);
         long right = parts.address(2);
         int whole = loopWords(Math.min(parts.bytes(0), Math.min(parts.bytes(1), parts.bytes(2))));
-        for (int i = 0; i < whole; i++) {
-            long one = Memory.getLong(left + 8L * i);
-            long two = Memory.getLong(middle + 8L * i);
-            addToOne(block, seen, i, one ^ two, one | two, Memory.getLong(right + 8L * i));
+        if (whole > 0) {
+            for (int i = 0; i < whole; i++) {
+                long one = Memory.getLong(left + 8L * i);
+                long two = Memory.getLong(middle + 8L * i);
+                addToOne(block, seen, i, one ^ two, one | two, Memory.getLong(right + 8L * i));
+            }
         }
         for (int i = whole, words = parts.words(); i < words; i++) {
             long one = padded(left, parts.bytes(0), i);
@@ -198,8 +207,10 @@ public enum BitOperation {
         long source = parts.address(number);
         int bytes = parts.bytes(number);
         int whole = loopWords(bytes);
-        for (int i = 0; i < whole; i++) {
-            addToOne(block, seen, i, block[i], seen[i], Memory.getLong(source + 8L * i));
+        if (whole > 0) {
+            for (int i = 0; i < whole; i++) {
+                addToOne(block, seen, i, block[i], seen[i], Memory.getLong(source + 8L * i));
+            }
         }
         for (int i = whole, words = parts.words(); i < words; i++) {
             addToOne(block, seen, i, block[i], seen[i], padded(source, bytes, i));
@@ -216,8 +227,10 @@ public enum BitOperation {
 
     private static void write(long[] block, long target, int bytes) {
         int whole = loopWords(bytes);
-        for (int i = 0; i < whole; i++) {
-            Memory.putLong(target + 8L * i, block[i]);
+        if (whole > 0) {
+            for (int i = 0; i < whole; i++) {
+                Memory.putLong(target + 8L * i, block[i]);
+            }
         }
         int at = whole * Long.BYTES;
         for (; at + Long.BYTES <= bytes; at += Long.BYTES) {
