@@ -157,5 +157,7 @@ public final class PackLoader {
         Memory.copy(pack, Entry.value(entry) + TimedHash.SMALL_HEADER_BYTES, bytes);
         Entry.kind(entry, ValueKind.HASH_LISTPACK_TIMED);
         hash.database.addTimed(hash.ref, dueMs);
+        // It must forget the places of the old layout.
+        hash.open(hash.ref);
     }
 }
