@@ -329,6 +329,7 @@ class ArchitectureTest {
     /// not be listed.
     private static final Set<String> RULES =
             Set.of(
+                    "client.HeldReplies",
                     "client.OutputWatch",
                     "pressure.Demand",
                     "pressure.MemoryQueue",

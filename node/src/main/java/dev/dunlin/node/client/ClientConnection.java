@@ -81,10 +81,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
     private final OutgoingReplies replies;
 
+    private final HeldReplies.Entry<ClientConnection> held = new HeldReplies.Entry<>(this);
+
     /// False while no output is pending. INFO and each tick ask all clients for theirs, and the channel's buffer is several cache misses away.
     private boolean mayHaveOutput;
 
-    /// Whether [TurnReplies] will ask the connection to send at the end of the turn.
+    /// Whether [TurnReplies] will ask the connection to send: at the end of the turn, or when its held replies are released.
     private boolean awaitsSending;
 
     /// Whether a primary with a valid lease has made a queued reply. Then the replies may be sent
@@ -351,10 +353,22 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         processArrived();
         closed = true;
         countUnauthenticated(0);
-        replies.drop();
+        dropReplies();
         dropRest();
         room.place().leave();
         registry.remove(client);
+    }
+
+    private void dropReplies() {
+        stopHolding();
+        replies.drop();
+    }
+
+    private void stopHolding() {
+        if (held.obstacle() != null) {
+            processor.heldReplies().remove(held);
+            awaitsSending = false;
+        }
     }
 
     /// Releases the unprocessed input, unless requests in it are running; then [#processRest] does
@@ -630,6 +644,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
             room.queued(bytes);
             mayHaveOutput = true;
             replies.add(reply, dependence, turn.hasManyClients());
+            if (held.obstacle() != null) {
+                addedToHeld(underLease && !needsLease, turn);
+            }
             needsLease |= underLease;
         } else if (!client.closeAfterReply()) {
             return;
@@ -640,21 +657,44 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         }
     }
 
+    private void addedToHeld(boolean changesLine, TurnReplies turn) {
+        if (changesLine) {
+            processor.heldReplies().remove(held);
+            turn.add(this);
+        } else {
+            countHeld();
+        }
+    }
+
+    private void hold(ReplyBarrier.Obstacle obstacle) {
+        processor.heldReplies().hold(held, obstacle, replies.firstDependence(), needsLease);
+        countHeld();
+    }
+
+    private void countHeld() {
+        processor.heldReplies().countMessages(held, replies.held());
+        withheld |= replies.isFull();
+    }
+
+    /// {@return how many bytes of messages wait for the barrier}
+    long heldMessageBytes() {
+        return held.messageBytes();
+    }
+
     /// {@return whether a queued reply would be lost if the node became a replica now}
     boolean needsLease() {
         return needsLease && !closed;
     }
 
-    /// Sends the queued replies that may leave now.
-    ///
-    /// @return false when some must wait, and the caller must try again
-    boolean sendQueued() {
+    /// Sends the queued replies that may leave now. The others wait in [HeldReplies].
+    void sendQueued() {
         ReplyBarrier barrier = processor.barrier();
         Decision lease = barrier.checkLease(needsLease());
         if (lease == Decision.WAIT) {
             processor.waitsForLease();
             withheld = true;
-            return false;
+            hold(ReplyBarrier.Obstacle.LEASE);
+            return;
         }
         if (lease == Decision.ABORT) {
             close();
@@ -663,19 +703,18 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         if (writes == Decision.ABORT) {
             close();
         }
-        if (!closed) {
-            limitOutput();
-        }
         if (writes == Decision.WAIT && !closed) {
-            withheld |= replies.isFull();
-            return false;
+            hold(barrier.obstacle(replies.firstDependence()));
+            limitOutput();
+            return;
         }
+        limitOutput();
         awaitsSending = false;
         activeAtMs = processor.steadyMs();
         needsLease = false;
         if (closed) {
             replies.drop();
-            return true;
+            return;
         }
         if (client.closeAfterReply()) {
             closeWhenSent();
@@ -684,13 +723,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
             withheld = false;
             resume();
         }
-        return true;
     }
 
     /// Sends the replies that need not wait. All else is left to [#sendQueued], which follows at the end of the turn.
     void sendEarly() {
         ReplyBarrier barrier = processor.barrier();
         if (!closed
+                && held.obstacle() == null
                 && barrier.checkLease(needsLease) == Decision.SEND
                 && replies.transmit(barrier) == Decision.ABORT) {
             close();
@@ -805,6 +844,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
                 reply -> {
                     writer.accept(reply);
                     room.pushed(reply.writtenBytes());
+                    replies.pushed(reply.writtenBytes());
                 },
                 false,
                 ReplyBarrier.NOTHING_TO_SCREEN);
@@ -886,6 +926,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     public void close() {
         closed = true;
         channel.close();
+        stopHolding();
         dropRest();
         processor.busy().forget(this);
         room.place().leave();

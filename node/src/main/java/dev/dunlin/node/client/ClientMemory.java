@@ -68,6 +68,9 @@ public final class ClientMemory implements Meter {
     /// Some growth is not counted, such as a part of a TLS record. So a measurement is trusted only for this long.
     private static final long MEASURED_AGE_MS_MAX = 1_000;
 
+    /// With commits of 10 ms, this lets subscribers get 800 MB a second.
+    private static final long HELD_MESSAGE_BYTES_MAX = 8 << 20;
+
     private final HeapAccount heap;
     private final HeapWatch heapWatch = new HeapWatch();
     private long unwatchedBytes;
@@ -190,6 +193,11 @@ public final class ClientMemory implements Meter {
     private long excessBytes(long room) {
         long bytesMax = node.limitBytes() > 0 ? node.clientExcessBytesMax() : Long.MAX_VALUE;
         return node.borrows() ? bytesMax : Math.min(bytesMax, room / EXCESS_PART);
+    }
+
+    /// {@return how many bytes of messages may wait for a commit or the disk before their publishers wait too}
+    public long heldMessageBytesMax() {
+        return Math.min(HELD_MESSAGE_BYTES_MAX, roomBytes / 8);
     }
 
     /// {@return how much more clients may take before half of the room is in use} Cheap enough for each batch.

@@ -596,6 +596,10 @@ public final class CommandProcessor {
         return busy;
     }
 
+    HeldReplies<ClientConnection> heldReplies() {
+        return turn.held();
+    }
+
     ReplyBarrier barrier() {
         return barrier;
     }

@@ -281,7 +281,9 @@ final class ConnectionRoom implements ClientRoom, Holder {
     @Override
     public long messageBytes() {
         pushedBytes = pushedBytes == 0 ? 0 : Math.min(pushedBytes, connection.outputBufferBytes());
-        return pushedBytes == 0 ? 0 : Math.min(pushedBytes, unreadBytes());
+        // The client is not behind on messages that the node holds back.
+        long offeredBytes = pushedBytes - connection.heldMessageBytes();
+        return offeredBytes <= 0 ? 0 : Math.min(offeredBytes, unreadBytes());
     }
 
     @Override

@@ -48,6 +48,11 @@ final class OutgoingReplies {
     /// What each queued reply depends on; see [ReplyBarrier#dependence].
     private long[] dependences = new long[4];
 
+    private long queuedBytes;
+
+    /// The part of `queuedBytes` that the client has not asked for, at most.
+    private long messageBytes;
+
     /// Everything given to the socket so far.
     private long writtenBytes;
 
@@ -74,6 +79,7 @@ final class OutgoingReplies {
     /// @param amongMany whether many other clients have queued replies
     void add(ReplyWriter reply, long dependence, boolean amongMany) {
         int before = queued.size();
+        queuedBytes += reply.writtenBytes();
         reply.finish(enqueue);
         for (int i = amongMany ? before : Math.max(before, LOOSE_BUFFERS_MAX);
                 i < queued.size();
@@ -84,6 +90,22 @@ final class OutgoingReplies {
             dependences = Arrays.copyOf(dependences, 2 * queued.size());
         }
         Arrays.fill(dependences, before, queued.size(), dependence);
+    }
+
+    /// Notes that so many bytes of the next [#add] are messages.
+    void pushed(long bytes) {
+        messageBytes += bytes;
+    }
+
+    /// {@return what the first queued reply depends on}
+    long firstDependence() {
+        return dependences[0];
+    }
+
+    /// Notes that the queued replies have to wait. {@return how many of their bytes are messages}
+    long held() {
+        watch.excuse(messageBytes);
+        return messageBytes;
     }
 
     /// Writes replies in order, up to the first one that the barrier does not let pass.
@@ -100,6 +122,8 @@ final class OutgoingReplies {
             }
             ByteBuf reply = queued.get(safe++);
             writtenBytes += reply.readableBytes();
+            queuedBytes -= reply.readableBytes();
+            messageBytes = Math.min(messageBytes, queuedBytes);
             if (count == 1 && !needsSlices(reply) && direct.trySend(reply)) {
                 queued.clear();
                 if (reply.capacity() >= NOTICED_BYTES_MIN) {
@@ -175,18 +199,20 @@ final class OutgoingReplies {
     void drop() {
         queued.forEach(ByteBuf::release);
         queued.clear();
+        queuedBytes = 0;
+        messageBytes = 0;
     }
 
     /// {@return whether so much is queued that the client's next command must wait}
     boolean isFull() {
-        return queuedBytes() > QUEUED_BYTES_MAX;
+        return queuedBytes > QUEUED_BYTES_MAX;
     }
 
     /// {@return bytes queued here and in the socket's buffer}
     long bytes() {
         ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
         return (pending == null ? 0 : pending.totalPendingWriteBytes())
-                + queuedBytes()
+                + queuedBytes
                 + (shared == null ? 0 : shared.pendingBytes());
     }
 
@@ -206,14 +232,6 @@ final class OutgoingReplies {
         }
         bytes += unusedBytes;
         return shared == null ? bytes : Math.max(0, bytes - shared.othersBytes());
-    }
-
-    private long queuedBytes() {
-        long bytes = 0;
-        for (int i = 0; i < queued.size(); i++) {
-            bytes += queued.get(i).readableBytes();
-        }
-        return bytes;
     }
 
     /// {@return whether `bytes` of pending replies are above the hard limit, or have been above the soft limit for too long}

@@ -16,6 +16,9 @@ final class OutputWatch {
     /// When the client went above its soft limit, by the steady clock.
     private long overSoftSinceMs = BELOW;
 
+    /// What does not count towards the limits.
+    private long excusedBytes;
+
     private long lastTakenBytes = Long.MIN_VALUE;
     private long takenSinceMs;
 
@@ -31,8 +34,16 @@ final class OutputWatch {
         return steadyMs - takenSinceMs;
     }
 
+    /// Notes how many bytes of messages the node is holding back. The client could not read them, and then gets them all at once. So
+    /// the longest such backlog does not count until the client has caught up.
+    void excuse(long heldBytes) {
+        excusedBytes = Math.max(excusedBytes, heldBytes);
+    }
+
     /// {@return whether a client for which this many bytes are waiting must be disconnected}
-    boolean exceeds(BufferLimits.Limit limit, long pendingBytes, long steadyMs) {
+    boolean exceeds(BufferLimits.Limit limit, long waitingBytes, long steadyMs) {
+        excusedBytes = Math.min(excusedBytes, waitingBytes);
+        long pendingBytes = waitingBytes - excusedBytes;
         if (limit.hardBytes() > 0 && pendingBytes > limit.hardBytes()) {
             return true;
         }

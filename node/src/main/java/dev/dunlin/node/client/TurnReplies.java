@@ -6,6 +6,8 @@ import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.resp.ReplyWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /// Sends the replies of one turn of the loop together, after all readable sockets have been served.
 ///
@@ -16,7 +18,7 @@ import java.util.List;
 /// Replies are not sent one by one: a reply wakes up its client, which costs the kernel more than
 /// sending the reply. When replies are sent together, most of them find their clients awake.
 /// Besides, the node can check here that replies may be sent at all: if it was frozen in the middle
-/// of a turn, and replaced meanwhile, it must not confirm what it did before.
+/// of a turn, and replaced meanwhile, it must not confirm what it did before. Replies that may not leave yet wait in [HeldReplies].
 ///
 /// Thread: owned by the node's loop.
 public final class TurnReplies {
@@ -31,6 +33,11 @@ public final class TurnReplies {
     private final Runnable afterSending;
     private List<ClientConnection> waiting = new ArrayList<>();
     private List<ClientConnection> sending = new ArrayList<>();
+    private final HeldReplies<ClientConnection> held;
+    private final Consumer<ClientConnection> onReleased = this::released;
+    private final LongSupplier heldMessageBytesMax;
+    private Runnable onPublishersMayGoOn = () -> {};
+    private long sendAttempts;
     private final Runnable endTurn;
     private boolean scheduled;
     private boolean isSending;
@@ -42,13 +49,39 @@ public final class TurnReplies {
 
     /// @param beforeSending hands the log to its readers
     /// @param afterSending limits the memory of replies that could not be sent
+    /// @param heldMessageBytesMax see [#holdsPublishers]
     public TurnReplies(
-            NodeLoop loop, ReplyBarrier barrier, Runnable beforeSending, Runnable afterSending) {
+            NodeLoop loop,
+            ReplyBarrier barrier,
+            Runnable beforeSending,
+            Runnable afterSending,
+            LongSupplier heldMessageBytesMax) {
+        this.held = new HeldReplies<>(barrier);
+        this.heldMessageBytesMax = heldMessageBytesMax;
         this.loop = loop;
         this.barrier = barrier;
         this.beforeSending = beforeSending;
         this.afterSending = afterSending;
         this.endTurn = loop.reusable(this::endTurn);
+    }
+
+    HeldReplies<ClientConnection> held() {
+        return held;
+    }
+
+    /// {@return whether so many messages wait for the barrier that commands which can cause more must wait}
+    public boolean holdsPublishers() {
+        return held.messageBytes() > 0 && held.messageBytes() > heldMessageBytesMax.getAsLong();
+    }
+
+    /// Sets what is called when [#holdsPublishers] has become false. It must not run commands in that call.
+    public void onPublishersMayGoOn(Runnable retry) {
+        onPublishersMayGoOn = retry;
+    }
+
+    /// {@return how often connections were asked to send}
+    public long sendAttempts() {
+        return sendAttempts;
     }
 
     /// Called when commands have run, whether or not they have replied.
@@ -67,7 +100,7 @@ public final class TurnReplies {
 
     /// {@return whether so many clients have queued replies that the free space in their buffers matters}
     boolean hasManyClients() {
-        return waiting.size() >= ReplyWriter.REUSED_BUFFERS_MAX - 1;
+        return waiting.size() + held.count() >= ReplyWriter.REUSED_BUFFERS_MAX - 1;
     }
 
     /// Notes that a connection has queued so many more bytes.
@@ -121,12 +154,12 @@ public final class TurnReplies {
 
     /// {@return whether a queued reply would be lost if the node became a replica now}
     public boolean needLease() {
-        return waiting.stream().anyMatch(ClientConnection::needsLease);
+        return held.needLease() || waiting.stream().anyMatch(ClientConnection::needsLease);
     }
 
     /// Tries again to send replies that could not be sent before.
     public void retry() {
-        if (!waiting.isEmpty() && !scheduled) {
+        if (held.count() > 0 && !scheduled) {
             send();
         }
     }
@@ -139,18 +172,26 @@ public final class TurnReplies {
         }
     }
 
+    private void released(ClientConnection connection) {
+        waiting.add(connection);
+    }
+
     private void send() {
         forgetLongReplies();
         isSending = true;
+        boolean heldPublishers = holdsPublishers();
+        held.release(onReleased);
+        sendAttempts += waiting.size();
         List<ClientConnection> all = waiting;
         waiting = sending;
         sending = all;
         for (int i = 0; i < all.size(); i++) {
-            if (!all.get(i).sendQueued()) {
-                waiting.add(all.get(i));
-            }
+            all.get(i).sendQueued();
         }
         all.clear();
         isSending = false;
+        if (heldPublishers && !holdsPublishers()) {
+            onPublishersMayGoOn.run();
+        }
     }
 }

@@ -43,6 +43,16 @@ public final class ReplyBarrier {
         ABORT
     }
 
+    /// What a reply waits for. Among replies with the same obstacle, the one with the lowest [#offset] stops waiting first.
+    public enum Obstacle {
+        LEASE,
+        COMMIT,
+        /// The disk, for a client that has written.
+        DISK,
+        /// The disk, for a client that has only read. This wait also ends when the disk fails.
+        DISK_UNLESS_FAILING
+    }
+
     /// In place of the offset of the last write that a reply may show: it shows no uncommitted write.
     public static final long NO_WRITE = -1;
 
@@ -117,7 +127,7 @@ public final class ReplyBarrier {
         return tracksWrites() ? logOffset.getAsLong() : NO_OFFSET;
     }
 
-    /// {@return what the replies made since `mark` depend on} Only [#checkWrites] interprets the value.
+    /// {@return what the replies made since `mark` depend on} Only this class interprets the value.
     ///
     /// @param shown the last write that they may show to a client that waits for commits: its offset, [#NO_WRITE] or [#ALL_WRITES].
     ///     INFO shows none, so a shard that cannot commit can be inspected
@@ -206,6 +216,19 @@ public final class ReplyBarrier {
             return Decision.SEND;
         }
         return !hasWritten && disk.isFailing() ? Decision.SEND : waitUnlessTimedOut();
+    }
+
+    /// {@return what a reply waits for} Its [#checkWrites] must be WAIT.
+    public Obstacle obstacle(long dependence) {
+        if ((dependence & AWAITS_COMMIT) != 0 && !commits.isCommitted(offset(dependence))) {
+            return Obstacle.COMMIT;
+        }
+        return dependence > NO_OFFSET ? Obstacle.DISK : Obstacle.DISK_UNLESS_FAILING;
+    }
+
+    /// {@return the position of the log up to which a reply needs the writes}
+    public static long offset(long dependence) {
+        return Math.abs(dependence) >>> 1;
     }
 
     private Decision waitUnlessTimedOut() {

@@ -200,7 +200,7 @@ final class NodeGuards implements Guards, PrimaryLease {
                 return true;
             }
         }
-        if (routing.mayWrite(client, command) && state.holdsWrites() && !stallGuard.isStalled()) {
+        if (routing.mayWrite(client, command) && holdsWriter(client, command)) {
             return true;
         }
         if (state.touchesKeysUnderWay(client, command, args)) {
@@ -214,6 +214,14 @@ final class NodeGuards implements Guards, PrimaryLease {
         }
         ctx.services().stats().leaseWaits.begin(steadyMs);
         return true;
+    }
+
+    /// Any write can cause messages, as notifications or invalidations. A stalled primary refuses writes instead of holding them.
+    private boolean holdsWriter(Client client, Command command) {
+        if (stallGuard.isStalled()) {
+            return state.holdsPublishers() && !routing.writes(client, command);
+        }
+        return state.holdsWrites() || state.holdsPublishers();
     }
 
     private boolean concernsLosslessData(Command command) {

@@ -181,7 +181,7 @@ final class NodeParts {
     final RespServer server;
     final PrimaryPort primaryPort;
     final Sentinel sentinel;
-    private final TurnReplies replies;
+    final TurnReplies replies;
 
     // Health and shutdown
     final NodeHealth health;
@@ -355,7 +355,14 @@ final class NodeParts {
         dataSet.watch(appendOnly, inSync);
 
         var barrier = new ReplyBarrier(guards, appendOnly, inSync, log::effectsOffset);
-        replies = new TurnReplies(loop, barrier, commitBatcher::endOfTurn, clientMemory::enforce);
+        replies =
+                new TurnReplies(
+                        loop,
+                        barrier,
+                        commitBatcher::endOfTurn,
+                        clientMemory::enforce,
+                        clientMemory::heldMessageBytesMax);
+        replies.onPublishersMayGoOn(() -> offer(heldClients::retry));
         retries.add(replies::retry);
         busyClients = new BusyClients(loop, runner, newArgs(), hotSettings, replies, clientMemory);
         backPressure = new BackPressure(loop, clients, clientMemory, stats);

@@ -153,6 +153,11 @@ final class NodePolicy implements NodeState, PrimaryPort.Host {
     }
 
     @Override
+    public boolean holdsPublishers() {
+        return parts.replies.holdsPublishers();
+    }
+
+    @Override
     public InSyncMember inSync() {
         return parts.inSync;
     }

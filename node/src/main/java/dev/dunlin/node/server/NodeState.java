@@ -47,6 +47,9 @@ interface NodeState {
     /// way to the disk or to replicas}
     boolean holdsWrites();
 
+    /// {@return whether commands that can cause messages must wait, because too many messages wait for a commit or the disk}
+    boolean holdsPublishers();
+
     /// Evicts keys when more memory is in use than `maxmemory` allows.
     ///
     /// @return false when no room can be made

@@ -27,4 +27,16 @@ class OutputWatchTest {
         assertThat(watch.exceeds(LIMIT, 1000, 0)).isFalse();
         assertThat(watch.exceeds(LIMIT, 1001, 1)).isTrue();
     }
+
+    @Test
+    void givenMessagesThatTheNodeHasHeld_whenTheyAreReleased_thenTheyDoNotCountUntilTheyAreRead() {
+        var released = new OutputWatch();
+        var limit = new BufferLimits.Limit(100, 0, 0);
+        released.excuse(500);
+        released.excuse(50);
+
+        assertThat(released.exceeds(limit, 600, 0)).isFalse();
+        assertThat(released.exceeds(limit, 200, 0)).isFalse();
+        assertThat(released.exceeds(limit, 301, 0)).isTrue();
+    }
 }

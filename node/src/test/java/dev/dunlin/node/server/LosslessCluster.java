@@ -100,6 +100,10 @@ public final class LosslessCluster implements AutoCloseable {
         return dir.resolve("node" + index);
     }
 
+    public Node node(int index) {
+        return nodes.get(index);
+    }
+
     public FaultyDisk disk(int index) {
         return disks.get(index);
     }

@@ -16,6 +16,11 @@ public final class NodeAccess {
         return onLoop(node, _ -> !node.parts().snapshots.mayOpen(Snapshots.Use.SAVE));
     }
 
+    /// {@return how often the node has asked a connection to send its replies}
+    public static long sendAttempts(Node node) {
+        return onLoop(node, _ -> node.parts().replies.sendAttempts());
+    }
+
     /// Runs `task` on the node's loop, between two commands, and waits for its result.
     public static <T> T onLoop(Node node, Function<CommandContext, T> task) {
         return CompletableFuture.supplyAsync(() -> task.apply(node.parts().context), node::offer)
