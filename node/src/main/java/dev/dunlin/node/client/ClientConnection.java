@@ -7,6 +7,7 @@ import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.link.ClientLink;
 import dev.dunlin.node.command.link.ClientWait;
+import dev.dunlin.node.command.link.Delay;
 import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.durability.ReplyBarrier;
 import dev.dunlin.node.durability.ReplyBarrier.Decision;
@@ -42,6 +43,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         implements ClientLink, DirectReceive.Receiver {
     /// The wait of a client whose blocked command has ended, but whose reply is not queued yet.
     private static final ClientWait ANSWERED = ClientWait.of(ClientWait.Kind.ANSWERED, () -> {});
+
+    private static final long NOT_HELD = Long.MIN_VALUE;
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
 
@@ -111,6 +114,19 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
     private long appendedBytes;
 
+    private long receivedBytes;
+
+    /// What was sent besides `replies`.
+    private long sentAtOnceBytes;
+
+    /// When the next command was held for the first time.
+    private long commandHeldAtMs = NOT_HELD;
+
+    /// When the first queued reply began to wait, and how much had been sent by then.
+    private long replyHeldAtMs;
+
+    private long writtenBytesAtHold = -1;
+
     private boolean processing;
     private boolean closed;
 
@@ -164,6 +180,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
                 received.release();
             }
         } else {
+            receivedBytes += received.readableBytes();
             processor.countReceived(received.readableBytes());
             processor.busy().receive(this, received);
         }
@@ -177,6 +194,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     @Override
     public void onReceived(ByteBuf received) {
         int bytes = received.readableBytes();
+        receivedBytes += bytes;
         processor.countReceived(bytes);
         receive(received.memoryAddress() + received.readerIndex(), bytes);
         processor.sendIfMuch();
@@ -667,6 +685,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     }
 
     private void hold(ReplyBarrier.Obstacle obstacle) {
+        if (writtenBytesAtHold != replies.writtenBytes()) {
+            writtenBytesAtHold = replies.writtenBytes();
+            replyHeldAtMs = processor.steadyMs();
+        }
         processor.heldReplies().hold(held, obstacle, replies.firstDependence(), needsLease);
         countHeld();
     }
@@ -793,6 +815,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     /// Sends replies in the middle of a turn; see [BusyClients].
     void sendAtOnce(ReplyWriter reply) {
         if (!reply.isEmpty()) {
+            sentAtOnceBytes += reply.writtenBytes();
             processor.countSent(reply.writtenBytes());
             mayHaveOutput = true;
             reply.finish(channel::write);
@@ -850,6 +873,50 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
                 ReplyBarrier.NOTHING_TO_SCREEN);
     }
 
+    void commandHeld() {
+        commandHeldAtMs = commandHeldAtMs == NOT_HELD ? processor.steadyMs() : commandHeldAtMs;
+    }
+
+    void commandRan() {
+        commandHeldAtMs = NOT_HELD;
+        room.ran();
+    }
+
+    @Override
+    public @Nullable Delay delay() {
+        ReplyBarrier.Obstacle obstacle = held.obstacle();
+        if (obstacle != null) {
+            Delay.Cause cause =
+                    switch (obstacle) {
+                        case LEASE -> Delay.Cause.LEASE;
+                        case COMMIT -> Delay.Cause.COMMIT;
+                        case DISK, DISK_UNLESS_FAILING -> Delay.Cause.DISK;
+                    };
+            return new Delay(cause, replyHeldAtMs);
+        }
+        ClientWait wait = client.blocked();
+        if (wait == null) {
+            return room.isWaiting()
+                    ? new Delay(Delay.Cause.MEMORY, room.place().waitsSinceMs())
+                    : null;
+        }
+        return switch (wait.kind()) {
+            case COMMAND, ANSWERED -> new Delay(Delay.Cause.COMMAND, client.lastCommandAtMs());
+            case HELD -> new Delay(Delay.Cause.HELD, commandHeldAtMs);
+            case MEMORY -> new Delay(Delay.Cause.MEMORY, commandHeldAtMs);
+        };
+    }
+
+    @Override
+    public long receivedBytes() {
+        return receivedBytes;
+    }
+
+    @Override
+    public long sentBytes() {
+        return replies.writtenBytes() + sentAtOnceBytes;
+    }
+
     void beganToWait(long screening) {
         waitScreening = screening;
     }
@@ -866,6 +933,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
             if (!client.wantsNoReply()) {
                 processor.reply(this, writer, underLease, waitScreening);
             }
+            client.countCommand();
             client.commandEnded();
             resume();
         });

@@ -476,6 +476,7 @@ public final class CommandProcessor {
     }
 
     private void hold(ClientConnection connection) {
+        connection.commandHeld();
         if (connection.room().isWaiting()) {
             connection.room().hold();
         } else {
@@ -496,7 +497,7 @@ public final class CommandProcessor {
         if (!done) {
             return false;
         }
-        connection.room().ran();
+        connection.commandRan();
         Command ran = client.lastCommand();
         ranOnKeys |= ran != null && ran.concernsKeys();
         if (client.blocked() == null) {

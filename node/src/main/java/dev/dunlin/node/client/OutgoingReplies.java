@@ -245,6 +245,11 @@ final class OutgoingReplies {
         return waitingBytes == 0 ? 0 : watch.sameForMs(writtenBytes - waitingBytes, steadyMs);
     }
 
+    /// {@return everything given to the socket so far}
+    long writtenBytes() {
+        return writtenBytes;
+    }
+
     /// {@return a number that rises when the socket takes bytes}
     long takenBytes() {
         return writtenBytes - waitingBytes();

@@ -29,6 +29,7 @@ public final class Client {
     private final HeapAccount heap;
 
     private long lastCommandAtMs;
+    private long commandCount;
     private int database;
     private boolean resp3;
     private boolean authenticated;
@@ -131,6 +132,15 @@ public final class Client {
             sender().writer = true;
             sender().hasWritten = true;
         }
+    }
+
+    /// Counts a command that has run to its end. As in Redis, those of a script or transaction count too.
+    public void countCommand() {
+        sender().commandCount++;
+    }
+
+    long commandCount() {
+        return commandCount;
     }
 
     /// {@return whether it has tried to write or to publish since the last call}

@@ -2,8 +2,10 @@
 package dev.dunlin.node.command;
 
 import dev.dunlin.node.command.link.ClientLink;
+import dev.dunlin.node.command.link.Delay;
 import dev.dunlin.node.pubsub.Kind;
 import dev.dunlin.node.tracking.Tracker;
+import java.util.Locale;
 
 /// The line that describes a client in CLIENT LIST and in the log.
 public final class ClientLine {
@@ -56,6 +58,12 @@ public final class ClientLine {
         field(text, "resp", client.resp3() ? 3 : 2);
         field(text, "lib-name", client.libraryName());
         field(text, "lib-ver", client.libraryVersion());
+        field(text, "tot-net-in", link.receivedBytes());
+        field(text, "tot-net-out", link.sentBytes());
+        field(text, "tot-cmds", client.commandCount());
+        Delay delay = link.delay();
+        field(text, "wait", delay == null ? "" : delay.cause().name().toLowerCase(Locale.ROOT));
+        field(text, "wait-ms", delay == null ? 0 : Math.max(0, steadyMs - delay.sinceMs()));
         text.append('\n');
     }
 

@@ -560,6 +560,9 @@ public final class CommandRunner {
             throw e;
         }
         try {
+            if (!runsAgain && client.blocked() == null) {
+                client.countCommand();
+            }
             if (auditedUser != null) {
                 ctx.audit().ran(client, auditedUser, command, args, reply.errors() != errorsBefore);
             }

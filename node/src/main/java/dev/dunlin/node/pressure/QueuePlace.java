@@ -69,6 +69,11 @@ public final class QueuePlace {
         return demand != null || backlogBytes > 0;
     }
 
+    /// {@return when it last entered the queue}
+    public long waitsSinceMs() {
+        return waitsSinceMs;
+    }
+
     /// {@return whether its next command waits until it has read its own replies}
     public boolean hasBacklog() {
         return backlogBytes > 0;

@@ -320,7 +320,7 @@ final class KnownDifferences {
 
     private static String clientFields(String lines) {
         return lines.replaceAll(
-                        " (lib-name|lib-ver|capa|watch|io-thread|tot-net-in|tot-net-out|tot-cmds|omem-\\w+|read-events|avg-pipeline-\\S+?)=\\S*",
+                        " (lib-name|lib-ver|capa|watch|io-thread|tot-net-in|tot-net-out|tot-cmds|wait|wait-ms|omem-\\w+|read-events|avg-pipeline-\\S+?)=\\S*",
                         "")
                 .replaceAll(
                         "\\b(id|addr|laddr|fd|age|idle|qbuf|qbuf-free|argv-mem|multi-mem|rbs|rbp|obl|oll|omem"

@@ -6,6 +6,7 @@ import dev.dunlin.node.replication.ReplicaSession;
 import dev.dunlin.node.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The connection of a `Client`, as commands see it.
 ///
@@ -79,4 +80,13 @@ public interface ClientLink extends Subscriber.Outlet {
     /// {@return for how many milliseconds the client has read nothing although replies are waiting for it} This is only noticed
     /// by calling the method, so the time counts from the first call that found the client in this state.
     long takesNothingMs();
+
+    /// {@return all bytes that the client has sent}
+    long receivedBytes();
+
+    /// {@return all bytes that were passed to its socket} The replication stream does not count.
+    long sentBytes();
+
+    /// {@return what the client is waiting for, or null} A reply that waits comes before a later command that waits.
+    @Nullable Delay delay();
 }

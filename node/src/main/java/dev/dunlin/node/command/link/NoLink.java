@@ -6,6 +6,7 @@ import dev.dunlin.node.replication.ReplicaSession;
 import dev.dunlin.node.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The link of a client that gets no replies.
 ///
@@ -87,6 +88,21 @@ public class NoLink implements ClientLink {
     @Override
     public long outputBufferBytes() {
         return 0;
+    }
+
+    @Override
+    public long receivedBytes() {
+        return 0;
+    }
+
+    @Override
+    public long sentBytes() {
+        return 0;
+    }
+
+    @Override
+    public @Nullable Delay delay() {
+        return null;
     }
 
     @Override

@@ -329,12 +329,12 @@ class ClientControlTest {
 
             assertThat(client.call("CLIENT", "INFO"))
                     .contains(" name=me ", " flags=eT ", " cmd=client|info user=default redir=-1")
-                    .endsWith(" resp=2 lib-name=tool(v1) lib-ver=1.2.3\n");
+                    .contains(" resp=2 lib-name=tool(v1) lib-ver=1.2.3 ");
 
             assertThat(client.call("RESET")).isEqualTo("+RESET");
             assertThat(client.call("CLIENT", "INFO"))
                     .contains(" name= ", " flags=N ")
-                    .endsWith(" resp=2 lib-name=tool(v1) lib-ver=1.2.3\n");
+                    .contains(" resp=2 lib-name=tool(v1) lib-ver=1.2.3 ");
         }
     }
 }

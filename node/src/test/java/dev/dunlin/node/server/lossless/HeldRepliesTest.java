@@ -55,6 +55,9 @@ class HeldRepliesTest {
             }
 
             assertThat(NodeAccess.sendAttempts(cluster.node(0)) - before).isEqualTo(reads);
+            assertThat(reader.call("CLIENT", "LIST").lines())
+                    .filteredOn(line -> line.contains(" wait=commit "))
+                    .hasSameSizeAs(writers);
             cluster.disk(3).syncMayEnd.countDown();
             writers.forEach(writer -> assertThat(writer.reply()).isEqualTo(":1"));
         } finally {
@@ -88,7 +91,7 @@ class HeldRepliesTest {
                     "the publisher waits or has ended",
                     () ->
                             publishing.isDone()
-                                    || cluster.ask(0, "CLIENT", "LIST").contains("flags=b "));
+                                    || cluster.ask(0, "CLIENT", "LIST").contains("wait=held "));
 
             assertThat(published.get()).isLessThan(count / 2);
             assertThat(cluster.ask(0, "PUBSUB", "NUMSUB", "news")).isEqualTo("[$news :1]");
