@@ -130,7 +130,8 @@ public final class Scale implements Callable<Integer> {
             paramLabel = "MODE,...",
             split = ",",
             hideParamSyntax = true,
-            description = "async, lossless, or both. Default: both for the group full, else async.")
+            description =
+                    "async, lossless, or both. Default: both for the group full, lossless for half of the seeds, else async.")
     List<Durability> modes = new ArrayList<>();
 
     @Option(
@@ -311,11 +312,6 @@ public final class Scale implements Callable<Integer> {
     }
 
     private List<Variant> variants(Group group) {
-        List<Durability> usual =
-                group.name().equals(Scenarios.FULL)
-                        ? List.of(Durability.values())
-                        : List.of(Durability.ASYNC);
-        List<Durability> chosen = modes.isEmpty() ? usual : modes;
         return sizes.stream()
                 .distinct()
                 .sorted()
@@ -325,9 +321,17 @@ public final class Scale implements Callable<Integer> {
                                 new Variant(Server.REDIS, Durability.ASYNC, size),
                                 new Variant(Server.DUNLIN, Durability.ASYNC, size),
                                 new Variant(Server.DUNLIN, Durability.LOSSLESS, size)))
-                .filter(variant ->
-                        servers.contains(variant.server()) && chosen.contains(variant.durability()))
+                .filter(variant -> servers.contains(variant.server()) && isChosen(variant, group))
                 .toList();
+    }
+
+    private boolean isChosen(Variant variant, Group group) {
+        if (!modes.isEmpty()) {
+            return modes.contains(variant.durability());
+        }
+        return variant.server() == Server.REDIS
+                || group.name().equals(Scenarios.FULL)
+                || group.lossless() == (variant.durability() == Durability.LOSSLESS);
     }
 
     private boolean run(List<Run> runs) throws IOException, InterruptedException {

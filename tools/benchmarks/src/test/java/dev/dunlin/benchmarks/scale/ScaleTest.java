@@ -40,11 +40,15 @@ class ScaleTest {
         assertThat(plan("pressure", "--seeds=7-8"))
                 .containsExactly(
                         "pressure.7 redis async 1.0",
-                        "pressure.7 dunlin async 1.0",
+                        "pressure.7 dunlin lossless 1.0",
                         "pressure.8 redis async 1.0",
                         "pressure.8 dunlin async 1.0");
         assertThat(plan("pressure", "--seeds=40,3", "--server=dunlin"))
-                .containsExactly("pressure.40 dunlin async 1.0", "pressure.3 dunlin async 1.0");
+                .containsExactly("pressure.40 dunlin async 1.0", "pressure.3 dunlin lossless 1.0");
+        assertThat(plan("pressure", "--seeds=1-30", "--server=dunlin"))
+                .hasSize(30)
+                .filteredOn(run -> run.contains("lossless"))
+                .hasSize(15);
         assertThat(plan("pressure", "--server=redis")).hasSize(5);
     }
 

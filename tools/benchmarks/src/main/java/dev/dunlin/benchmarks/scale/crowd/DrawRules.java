@@ -85,6 +85,11 @@ public final class DrawRules {
         return step(seed) % 2 == 1;
     }
 
+    /// {@return whether the seed runs in lossless mode} Half of the seeds do, with each limit and policy.
+    public static boolean isLossless(int seed) {
+        return seed % 4 >= 2;
+    }
+
     /// @param seed at least 1
     public static Draw draw(int seed, long maxmemoryBytes) {
         return new DrawRules(seed, maxmemoryBytes).draw(seed);

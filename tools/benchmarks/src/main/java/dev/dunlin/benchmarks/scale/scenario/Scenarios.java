@@ -103,6 +103,7 @@ public final class Scenarios {
                 "runs only if named, for each of --seeds; shown with half of the limit as maxmemory",
                 new Group.Memory(
                         limitBytes, DrawRules.evicts(seed) ? "volatile-lru" : "noeviction"),
+                DrawRules.isLossless(seed),
                 PressureWork.setUp(seed),
                 List.of(
                         new Scenario(
@@ -139,6 +140,7 @@ public final class Scenarios {
                                 group.name(),
                                 group.description(),
                                 group.memory(),
+                                group.lossless(),
                                 group.setUp(),
                                 scenarios));
             }
