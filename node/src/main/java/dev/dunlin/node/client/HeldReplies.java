@@ -51,7 +51,8 @@ final class HeldReplies<T> {
 
     private final ReplyBarrier barrier;
 
-    // For each obstacle, the line without a need for the lease and the one with it; and all of them.
+    // For each obstacle, the line without a need for the lease and the one with it; and all of
+    // them.
     private final EnumMap<Obstacle, Line<T>> plainLines = new EnumMap<>(Obstacle.class);
     private final EnumMap<Obstacle, Line<T>> leasedLines = new EnumMap<>(Obstacle.class);
     private final ArrayList<Line<T>> lines = new ArrayList<>();
