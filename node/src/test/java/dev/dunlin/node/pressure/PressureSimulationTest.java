@@ -77,6 +77,8 @@ class PressureSimulationTest {
         SimulatedClient writer = probe(node, Step.Kind.SET);
         SimulatedClient limiter = probe(node, Step.Kind.SCRIPT);
 
+        node.slackBytes = random.nextBoolean() ? 0 : random.nextLong(leastRoomBytes);
+
         long progressMs = 0;
         while (!awaited.isEmpty() || node.nowMs() < 5_000) {
             node.roomBytes = Math.max(leastRoomBytes, node.roomBytes - growingBytes / 2000);

@@ -38,6 +38,12 @@ final class SimulatedNode implements Meter {
     /// What clients may take beyond their room, as a node with a memory limit allows it.
     private final long excessBytes;
 
+    /// What the process really has free beyond that.
+    long slackBytes;
+
+    /// The node counts all traffic as growth until it measures, so it believes that clients take so much more than they do.
+    private long errorBytes;
+
     long roomBytes;
     long borrowedBytes;
     long takenBytes;
@@ -57,7 +63,7 @@ final class SimulatedNode implements Meter {
     @Override
     public PressureRules rules(long unqueuedBytes, long moreBytes) {
         long room = roomBytes - borrowedBytes;
-        return new PressureRules(room, roomBytes, excessBytes, 0, takenBytes);
+        return new PressureRules(room, roomBytes, excessBytes, slackBytes, takenBytes + errorBytes);
     }
 
     @Override
@@ -79,7 +85,9 @@ final class SimulatedNode implements Meter {
         nowMs += STEP_MS;
         List<SimulatedClient> order = new ArrayList<>(clients);
         Collections.shuffle(order, random);
+        errorBytes = random.nextBoolean() ? 0 : random.nextLong((roomBytes - borrowedBytes) / 32);
         order.forEach(SimulatedClient::step);
+        errorBytes = 0;
         for (int i = 0; i < SERVES_PER_STEP && scheduled; i++) {
             scheduled = false;
             var _ = queue.serve();
@@ -87,7 +95,7 @@ final class SimulatedNode implements Meter {
         if (takenBytes > rules(0, 0).limitBytes()) {
             DisconnectRules.forLimit(this, _ -> false).forEach(this::disconnect);
         }
-        if (takenBytes > rules(0, 0).limitBytes()) {
+        if (takenBytes > rules(0, 0).hardLimitBytes()) {
             fail("memory is unbounded " + this);
         }
         if (nowMs % TICK_MS == 0) {
