@@ -337,6 +337,7 @@ class ArchitectureTest {
                     "pressure.QueuePlace",
                     "pressure.ReplySizes",
                     "pressure.RequestRoom",
+                    "pressure.Round",
                     "pressure.UnfinishedInput",
                     "cluster.RoutingTable",
                     "cluster.SlotRouter",

@@ -8,6 +8,7 @@ import dev.dunlin.node.pressure.DisconnectRules;
 import dev.dunlin.node.pressure.Holder;
 import dev.dunlin.node.pressure.MemoryQueue;
 import dev.dunlin.node.pressure.QueuePlace;
+import dev.dunlin.node.pressure.Round;
 import java.util.concurrent.TimeUnit;
 
 /// Serves the [MemoryQueue] soon after memory has become free, and at each tick.
@@ -68,14 +69,17 @@ public final class BackPressure {
         if (!queue.isEmpty()) {
             memory.measure();
         }
-        Blocked blocked = queue.serve();
+        Round round = queue.serve();
+        for (Holder holder = round.next(); holder != null; holder = round.next()) {
+            ConnectionRoom.of(holder).resume();
+        }
         stats.clientsWaitingForMemory = queue.size();
-        return blocked;
+        return round.blocked();
     }
 
     public void tick() {
         queue.forgetOld();
-        queue.withBacklog().forEach(place -> ConnectionRoom.of(place.holder()).limitReading());
+        queue.withBacklog().forEach(holder -> ConnectionRoom.of(holder).limitReading());
         DisconnectRules.forBlocked(serve(), memory).forEach(memory::disconnect);
     }
 }

@@ -124,8 +124,8 @@ final class ConnectionRoom implements ClientRoom, Holder {
         ran();
     }
 
-    @Override
-    public void resume() {
+    /// Tries again what the client has waited for.
+    void resume() {
         Runnable task = retry;
         if (task != null) {
             retry = null;

@@ -5,7 +5,7 @@ import dev.dunlin.node.pressure.MemoryQueue.Obstacle;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The clients that go on waiting after [MemoryQueue#serve], in their order.
+/// The clients that go on waiting after a [Round], in their order.
 public final class Blocked {
     /// Short commands, scripts and transactions that lack room to begin.
     final List<QueuePlace> quick = new ArrayList<>();

@@ -53,7 +53,7 @@ public final class DisconnectRules {
         // A part at each tick, because that may be enough.
         chosen.chooseStuck(chosen.takenBytes - chosen.rules.reserveBytes());
         long quickWaitMs =
-                blocked.quick.isEmpty() ? 0 : meter.nowMs() - blocked.quick.getFirst().waitsSinceMs;
+                blocked.quick.isEmpty() ? 0 : meter.nowMs() - blocked.quick.getFirst().waitsSinceMs();
         if (quickWaitMs > WAIT_MS_MAX) {
             chosen.chooseSubscribersInReserve();
         }
@@ -74,7 +74,7 @@ public final class DisconnectRules {
         var chosen = new DisconnectRules(meter);
         long hardLimitBytes = chosen.rules.hardLimitBytes();
         chosen.chooseStuck(chosen.rules.limitBytes());
-        chosen.others.removeIf(place -> isProtected.test(place.holder));
+        chosen.others.removeIf(place -> isProtected.test(place.holder()));
         chosen.chooseSubscribersInReserve();
         chosen.chooseReaders(hardLimitBytes);
         chosen.choose(_ -> true, DisconnectRules::bufferBytes, hardLimitBytes, Reason.LARGEST);
@@ -87,9 +87,9 @@ public final class DisconnectRules {
         choose(
                 place ->
                         bufferBytes(place) > smallBytes
-                                && place.demand == null
-                                && place.holder.stuckMs()
-                                        > (place.holder.hasUnreadWriteReply()
+                                && place.demand() == null
+                                && place.holder().stuckMs()
+                                        > (place.holder().hasUnreadWriteReply()
                                                 ? STUCK_WRITER_MS_MAX
                                                 : STUCK_MS_MAX),
                 DisconnectRules::bufferBytes,
@@ -108,21 +108,21 @@ public final class DisconnectRules {
     private void chooseReaders(long keptBytes) {
         choose(
                 place ->
-                        !place.holder.hasUnreadWriteReply()
-                                && !rules.isMedium(place.holder.unreadBytes()),
+                        !place.holder().hasUnreadWriteReply()
+                                && !rules.isMedium(place.holder().unreadBytes()),
                 DisconnectRules::bufferBytes,
                 keptBytes,
                 Reason.LARGEST);
     }
 
     private long messageBytes() {
-        return others.stream().mapToLong(place -> place.holder.messageBytes()).sum();
+        return others.stream().mapToLong(place -> place.holder().messageBytes()).sum();
     }
 
     private void chooseSubscribers(long keptBytes) {
         choose(
-                place -> place.holder.messageBytes() > 0,
-                place -> place.holder.messageBytes(),
+                place -> place.holder().messageBytes() > 0,
+                place -> place.holder().messageBytes(),
                 keptBytes,
                 Reason.BEHIND_ON_MESSAGES);
     }
@@ -145,13 +145,13 @@ public final class DisconnectRules {
             if (takenBytes > keptBytes && bufferBytes(place) > 0) {
                 takenBytes -= bufferBytes(place);
                 chosen.add(place);
-                choices.add(new Choice(place.holder, reason));
+                choices.add(new Choice(place.holder(), reason));
             }
         }
         others.removeAll(chosen);
     }
 
     private static long bufferBytes(QueuePlace place) {
-        return place.holder.bufferBytes();
+        return place.holder().bufferBytes();
     }
 }

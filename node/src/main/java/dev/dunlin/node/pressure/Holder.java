@@ -17,7 +17,4 @@ public interface Holder {
 
     /// {@return whether its unread replies include that of a write, which may be the only copy of a job}
     boolean hasUnreadWriteReply();
-
-    /// Tries again what it has waited for.
-    void resume();
 }

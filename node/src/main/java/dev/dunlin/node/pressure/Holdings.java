@@ -14,31 +14,31 @@ record Holdings(long freeingBytes, long overtakingBytes, long messageBytes, long
         long messageBytes = 0;
         long unaskedBytes = 0;
         for (QueuePlace place : places) {
-            messageBytes += place.holder.messageBytes();
+            messageBytes += place.holder().messageBytes();
             if (overtakers.contains(place)) {
                 overtakingBytes += freeingBytes(place);
                 continue;
             }
             freeingBytes += freeingBytes(place);
-            if (place.demand != null && place.inputBytes == 0 && place.backlogBytes == 0) {
-                unaskedBytes += place.holder.bufferBytes();
+            if (place.demand() != null && place.inputBytes() == 0 && place.backlogBytes() == 0) {
+                unaskedBytes += place.holder().bufferBytes();
             }
         }
         return new Holdings(freeingBytes, overtakingBytes, messageBytes, unaskedBytes);
     }
 
     private static long freeingBytes(QueuePlace place) {
-        if (place.demand != null
-                && (place.backlogBytes > 0
-                        || place.holder.stuckMs() >= QueuePlace.NOT_READING_MS_MIN)) {
+        if (place.demand() != null
+                && (place.backlogBytes() > 0
+                        || place.holder().stuckMs() >= QueuePlace.NOT_READING_MS_MIN)) {
             // It reads only after it has sent the rest of its pipeline.
             return 0;
         }
-        long replyBytes = place.holder.unreadBytes() - place.holder.messageBytes();
+        long replyBytes = place.holder().unreadBytes() - place.holder().messageBytes();
         boolean sends =
-                place.inputBytes > 0
-                        && place.demand == null
-                        && place.holder.stuckMs() <= UnfinishedInput.IDLE_MS_MAX;
-        return replyBytes + (sends ? place.inputBytes : 0);
+                place.inputBytes() > 0
+                        && place.demand() == null
+                        && place.holder().stuckMs() <= UnfinishedInput.IDLE_MS_MAX;
+        return replyBytes + (sends ? place.inputBytes() : 0);
     }
 }

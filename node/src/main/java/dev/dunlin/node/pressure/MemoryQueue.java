@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.pressure;
 
-import dev.dunlin.base.Invariant;
 import dev.dunlin.node.pressure.Demand.Kind;
-import dev.dunlin.node.pressure.QueuePlace.Answer;
-import dev.dunlin.node.pressure.QueuePlace.Turn;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -16,11 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// Clients are served in the order in which they first asked, as far as [PressureRules] have room. Smaller demands may overtake, but
 /// only within the limit of [Overtakers], so nobody starves. [MemoryStallRules] decide who goes on when nobody is freeing memory.
 ///
+/// The queue runs no commands: a [Round] names the clients that should ask again.
+///
 /// Thread: owned by the node's loop.
 public final class MemoryQueue {
-    /// After so many bytes for waiting clients, the node serves its sockets.
-    private static final long TURN_BYTES = 4 << 20;
-
     /// What keeps a demand waiting. Later demands that would meet the same obstacle wait behind it.
     enum Obstacle {
         NO_ROOM_AT_ALL,
@@ -68,40 +64,37 @@ public final class MemoryQueue {
     }
 
     /// {@return the clients that wait until they have read their own replies}
-    public List<QueuePlace> withBacklog() {
-        return waiting.values().stream().filter(place -> place.backlogBytes > 0).toList();
+    public List<Holder> withBacklog() {
+        return waiting.values().stream()
+                .filter(QueuePlace::hasBacklog)
+                .map(QueuePlace::holder)
+                .toList();
     }
 
-    Answer ask(QueuePlace place, Demand demand, PressureRules rules) {
-        Obstacle obstacle = obstacle(place, demand, rules);
-        boolean inOrder = !isBehind(place, Obstacle.NO_ROOM_FOR_LONG);
-        if (obstacle == null
-                || (place.turn != Turn.USUAL && stalls.fitsBeyondMark(place, demand, rules))) {
-            if (demand.kind() == Kind.INPUT) {
-                inOrder &= !meetsOtherInput(place, demand, rules);
-                takeTicket(place);
-                inputs.set(place, demand.inputBytes());
-                place.needsNoInput();
-            }
-            if (!demand.isQuick() && (inOrder || obstacle != null)) {
-                overtakers.remove(place);
-            } else if (!demand.isQuick()) {
-                overtakers.add(place, demand.sizeBytes());
-            }
-            return Answer.GO;
-        }
-        if (place.turn == Turn.LAST) {
-            return Answer.REFUSE;
-        }
-        if (demand.kind() != Kind.INPUT) {
-            place.backlogBytes = 0;
-        }
-        enter(place, demand);
-        meet(place, obstacle);
-        return Answer.WAIT;
+    /// See [MemoryStallRules#fitsBeyondMark].
+    boolean fitsBeyondMark(QueuePlace place, Demand demand, PressureRules rules) {
+        return stalls.fitsBeyondMark(place, demand, rules);
     }
 
-    private @Nullable Obstacle obstacle(QueuePlace place, Demand demand, PressureRules rules) {
+    /// {@return whether a demand would overtake nobody}
+    boolean isInOrder(QueuePlace place, Demand demand, PressureRules rules) {
+        return !isBehind(place, Obstacle.NO_ROOM_FOR_LONG)
+                && !(demand.kind() == Kind.INPUT && meetsOtherInput(place, demand, rules));
+    }
+
+    void admitted(QueuePlace place, Demand demand, boolean inOrder) {
+        if (demand.isQuick()) {
+            return;
+        }
+        if (inOrder) {
+            overtakers.remove(place);
+        } else {
+            overtakers.add(place, demand.sizeBytes());
+        }
+    }
+
+    /// {@return what keeps a demand waiting; null if it may go on}
+    @Nullable Obstacle obstacle(QueuePlace place, Demand demand, PressureRules rules) {
         long bytes = demand.expectedBytes();
         boolean behindLong = isBehind(place, Obstacle.NO_ROOM_FOR_LONG);
         boolean behindMedium = isBehind(place, Obstacle.NO_ROOM_FOR_MEDIUM);
@@ -136,7 +129,7 @@ public final class MemoryQueue {
         }
         boolean hasRoom =
                 rules.admitsLong(bytes)
-                        || (rules.isAlone(place.inputBytes) && rules.hasReserve(demand.bytes()));
+                        || (rules.isAlone(place.inputBytes()) && rules.hasReserve(demand.bytes()));
         if (inOrder && hasRoom) {
             return null;
         }
@@ -151,7 +144,7 @@ public final class MemoryQueue {
 
     private boolean isBehind(QueuePlace place, Obstacle obstacle) {
         Long first = firstTickets.get(obstacle);
-        return first != null && (place.ticket == 0 || first < place.ticket);
+        return first != null && (place.ticket() == 0 || first < place.ticket());
     }
 
     /// {@return whether no earlier client lacks room for a long or medium demand}
@@ -164,8 +157,8 @@ public final class MemoryQueue {
         return firstTickets.containsKey(obstacle);
     }
 
-    private void meet(QueuePlace place, Obstacle obstacle) {
-        firstTickets.merge(obstacle, place.ticket, Math::min);
+    void meet(QueuePlace place, Obstacle obstacle) {
+        firstTickets.merge(obstacle, place.ticket(), Math::min);
     }
 
     private boolean anyLacksRoom() {
@@ -177,38 +170,31 @@ public final class MemoryQueue {
         return !rules.isShort(bytes) && !anyLacksRoom();
     }
 
-    private void takeTicket(QueuePlace place) {
-        if (place.ticket == 0) {
-            place.ticket = ++lastNumber;
-        }
+    long nextTicket() {
+        return ++lastNumber;
     }
 
-    void enter(QueuePlace place, @Nullable Demand demand) {
-        takeTicket(place);
-        place.demand = demand;
-        Invariant.check(place.isWaiting(), "a client in the queue waits for something");
-        if (waiting.put(place.ticket, place) == null) {
-            place.waitsSinceMs = meter.nowMs();
+    /// {@return whether it was not waiting before}
+    boolean enter(QueuePlace place) {
+        boolean isNew = waiting.put(place.ticket(), place) == null;
+        if (isNew) {
             onChange.run();
         }
+        return isNew;
     }
 
     void remove(QueuePlace place) {
-        place.demand = null;
-        place.backlogBytes = 0;
-        if (!waiting.isEmpty() && waiting.remove(place.ticket) != null) {
+        if (!waiting.isEmpty() && waiting.remove(place.ticket()) != null) {
             onChange.run();
         }
-    }
-
-    void inputShrank(QueuePlace place, long bytes) {
-        inputs.set(place, bytes);
-        mayHaveRoom();
     }
 
     void left(QueuePlace place) {
         overtakers.remove(place);
-        inputShrank(place, 0);
+    }
+
+    UnfinishedInput inputs() {
+        return inputs;
     }
 
     /// Called when a client has freed memory.
@@ -244,65 +230,14 @@ public final class MemoryQueue {
         sizes.forgetOld(meter.nowMs());
     }
 
-    /// Resumes the clients that have room now.
-    ///
-    /// @return those that go on waiting for memory
-    public Blocked serve() {
+    /// Begins to go through the waiting clients. The caller must take the round to its end.
+    public Round serve() {
         firstTickets.clear();
-        var blocked = new Blocked();
         if (waiting.isEmpty()) {
             overtakers.clear();
-            stalls.ended();
-            return blocked;
+        } else {
+            overtakers.measure(meter.unaskedBytes());
         }
-        overtakers.measure(meter.unaskedBytes());
-        long takenBytesMax = meter.rules(0, 0).takenBytes() + TURN_BYTES;
-        boolean hasResumed = false;
-        for (QueuePlace place : List.copyOf(waiting.values())) {
-            PressureRules rules = meter.rules(0, 0);
-            if (isDue(place, rules) && (!hasResumed || rules.takenBytes() <= takenBytesMax)) {
-                resume(place, Turn.USUAL);
-                hasResumed = true;
-                rules = meter.rules(0, 0);
-            }
-            Demand demand = place.demand;
-            if (demand != null) {
-                Obstacle obstacle = obstacle(place, demand, rules);
-                meet(place, obstacle != null ? obstacle : nextObstacle(demand, rules));
-                if (obstacle != null) {
-                    blocked.add(place, obstacle);
-                }
-            }
-        }
-        stalls.resolve(blocked, meter, this::resume);
-        return blocked;
-    }
-
-    /// {@return where a client that has room stands until the next turn, so that no later one takes that room}
-    private static Obstacle nextObstacle(Demand demand, PressureRules rules) {
-        if (demand.isQuick()) {
-            return demand.kind() == Kind.SHORT ? Obstacle.NO_ROOM_AT_ALL : Obstacle.RESERVE_IN_USE;
-        }
-        return rules.isMedium(demand.sizeBytes())
-                ? Obstacle.NO_ROOM_FOR_MEDIUM
-                : Obstacle.NO_ROOM_FOR_LONG;
-    }
-
-    private boolean isDue(QueuePlace place, PressureRules rules) {
-        Demand demand = place.demand;
-        return (place.backlogBytes > 0
-                        && (place.holder.unreadBytes() <= meter.unaskedBytes()
-                                || admitsBacklog(place.backlogBytes, rules)))
-                || (demand != null && obstacle(place, demand, rules) == null);
-    }
-
-    private void resume(QueuePlace place, Turn turn) {
-        remove(place);
-        place.turn = turn;
-        try {
-            place.holder.resume();
-        } finally {
-            place.turn = Turn.USUAL;
-        }
+        return new Round(this, stalls, meter, List.copyOf(waiting.values()));
     }
 }

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /// Decides who goes on when clients lack room and nobody is freeing any, so that waiting would not help.
@@ -22,8 +21,17 @@ final class MemoryStallRules {
     private static final long NOT_STALLED = -1;
 
     private static final Comparator<QueuePlace> MOST_INPUT_FIRST =
-            Comparator.<QueuePlace>comparingLong(place -> -place.inputBytes)
-                    .thenComparingLong(place -> place.ticket);
+            Comparator.<QueuePlace>comparingLong(place -> -place.inputBytes())
+                    .thenComparingLong(place -> place.ticket());
+
+    /// The clients that may go on, one after the other, while all clients take at most `takenBytesMax`.
+    record Relief(List<QueuePlace> places, Turn turn, long takenBytesMax) {
+        static final Relief NONE = new Relief(List.of(), Turn.USUAL, 0);
+
+        static Relief of(QueuePlace place, Turn turn) {
+            return new Relief(List.of(place), turn, Long.MAX_VALUE);
+        }
+    }
 
     private final Overtakers overtakers;
     private long stalledSinceMs = NOT_STALLED;
@@ -45,11 +53,11 @@ final class MemoryStallRules {
     }
 
     private long missingBytes(QueuePlace place, Demand demand, PressureRules rules) {
-        if (demand.kind() == Kind.COPIES && place.inputBytes > 0) {
+        if (demand.kind() == Kind.COPIES && place.inputBytes() > 0) {
             return demand.bytes() - rules.momentaryBytes();
         }
         long keptBytes =
-                place.inputBytes > 0
+                place.inputBytes() > 0
                         ? -rules.slackBytes()
                         : Math.max(
                                 0,
@@ -59,7 +67,7 @@ final class MemoryStallRules {
         return rules.takenBytes() + demand.bytes() + keptBytes - rules.roomBytes();
     }
 
-    void ended() {
+    private void ended() {
         stalledSinceMs = NOT_STALLED;
         awaitsOvertakers = false;
     }
@@ -69,51 +77,45 @@ final class MemoryStallRules {
         return awaitsOvertakers;
     }
 
-    void resolve(Blocked blocked, Meter meter, BiConsumer<QueuePlace, Turn> resume) {
+    Relief resolve(Blocked blocked, Meter meter) {
         if (!blocked.lackRoom()) {
             ended();
-            return;
+            return Relief.NONE;
         }
         holdings = Holdings.of(meter.places(), overtakers);
         PressureRules rules = meter.rules(0, 0);
         if (holdings.freeingBytes() > rules.negligibleBytes()) {
             ended();
-            return;
+            return Relief.NONE;
         }
-        if (resolveSized(blocked, meter, resume)
+        Relief ofSized = resolveSized(blocked, meter);
+        if (!ofSized.places.isEmpty()
                 || holdings.overtakingBytes() > rules.negligibleBytes()
                 || holdings.messageBytes() > rules.reserveBytes()) {
-            return;
+            return ofSized;
         }
         long takenBytesMax = rules.takenBytes() + rules.negligibleBytes() - holdings.freeingBytes();
-        for (QueuePlace place : blocked.quick) {
-            if (place.demand != null && meter.rules(0, 0).takenBytes() <= takenBytesMax) {
-                resume.accept(place, Turn.BEYOND_MARK);
-            }
-        }
+        return new Relief(blocked.quick, Turn.BEYOND_MARK, takenBytesMax);
     }
 
-    /// {@return whether a client was resumed}
-    private boolean resolveSized(
-            Blocked blocked, Meter meter, BiConsumer<QueuePlace, Turn> resume) {
+    private Relief resolveSized(Blocked blocked, Meter meter) {
         PressureRules rules = meter.rules(0, 0);
         List<QueuePlace> candidates = candidates(blocked, meter);
         awaitsOvertakers = false;
         for (QueuePlace place : candidates) {
-            long missingBytes = missingBytes(place, requireNonNull(place.demand), rules);
+            long missingBytes = missingBytes(place, requireNonNull(place.demand()), rules);
             if (missingBytes <= 0) {
                 ended();
-                resume.accept(place, Turn.BEYOND_MARK);
-                return true;
+                return Relief.of(place, Turn.BEYOND_MARK);
             }
             long creditedBytes =
-                    place.inputBytes > 0
+                    place.inputBytes() > 0
                             ? 0
                             : Math.max(0, rules.reserveBytes() - holdings.unaskedBytes());
             if (missingBytes <= holdings.overtakingBytes() - creditedBytes) {
                 ended();
                 awaitsOvertakers = true;
-                return false;
+                return Relief.NONE;
             }
             if (missingBytes <= holdings.freeingBytes()) {
                 break;
@@ -121,22 +123,21 @@ final class MemoryStallRules {
         }
         if (candidates.isEmpty()) {
             ended();
-            return false;
+            return Relief.NONE;
         }
         stalledSinceMs = stalledSinceMs == NOT_STALLED ? meter.nowMs() : stalledSinceMs;
         // Refusing the one that holds most helps the others most.
         QueuePlace refused = candidates.stream().min(MOST_INPUT_FIRST).orElseThrow();
         blocked.stalledMs = meter.nowMs() - stalledSinceMs;
-        blocked.missingBytes = missingBytes(refused, requireNonNull(refused.demand), rules);
+        blocked.missingBytes = missingBytes(refused, requireNonNull(refused.demand()), rules);
         boolean neverFits =
-                blocked.missingBytes > rules.takenBytes() - refused.holder.bufferBytes()
+                blocked.missingBytes > rules.takenBytes() - refused.holder().bufferBytes()
                         && rules.hasMostOfItsRoom()
-                        && refused.backlogBytes == 0;
+                        && refused.backlogBytes() == 0;
         if (!neverFits && blocked.stalledMs <= STALLED_MS_MAX) {
-            return false;
+            return Relief.NONE;
         }
-        resume.accept(refused, Turn.LAST);
-        return true;
+        return Relief.of(refused, Turn.LAST);
     }
 
     /// {@return who may go beyond the mark, the best first} The first in the queue comes before those that hold input.
@@ -146,28 +147,28 @@ final class MemoryStallRules {
     private List<QueuePlace> candidates(Blocked blocked, Meter meter) {
         List<QueuePlace> waiting =
                 Stream.concat(blocked.sized.stream(), blocked.behindInput.stream())
-                        .filter(place -> place.demand != null)
+                        .filter(place -> place.demand() != null)
                         .toList();
         if (blocked.sized.isEmpty() || waiting.isEmpty()) {
             return List.of();
         }
         QueuePlace largest = Collections.min(waiting, MOST_INPUT_FIRST);
         boolean othersMayGrow =
-                meter.nowMs() - largest.waitsSinceMs > STALLED_MS_MAX / 2
-                        && missingBytes(largest, requireNonNull(largest.demand), meter.rules(0, 0))
+                meter.nowMs() - largest.waitsSinceMs() > STALLED_MS_MAX / 2
+                        && missingBytes(largest, requireNonNull(largest.demand()), meter.rules(0, 0))
                                 > holdings.messageBytes();
         List<QueuePlace> candidates = new ArrayList<>();
         QueuePlace first = waiting.getFirst();
-        if (!wantsInput(first) || largest.inputBytes == 0) {
+        if (!wantsInput(first) || largest.inputBytes() == 0) {
             candidates.add(first);
         }
         List<QueuePlace> holders =
                 waiting.stream()
-                        .filter(place -> place.inputBytes > 0)
+                        .filter(place -> place.inputBytes() > 0)
                         .sorted(MOST_INPUT_FIRST)
                         .toList();
         holders.stream()
-                .filter(place -> !wantsInput(place) || place.inputBytes == largest.inputBytes)
+                .filter(place -> !wantsInput(place) || place.inputBytes() == largest.inputBytes())
                 .forEach(candidates::add);
         if (othersMayGrow) {
             // A pipeline frees its replies too, whereas a transaction ends by needing more.
@@ -181,6 +182,6 @@ final class MemoryStallRules {
     }
 
     private static boolean wantsInput(QueuePlace place) {
-        return place.demand != null && place.demand.kind() == Kind.INPUT;
+        return place.demand() != null && place.demand().kind() == Kind.INPUT;
     }
 }

@@ -34,7 +34,7 @@ final class Overtakers {
     ///
     /// @param smallBytes what any client may hold
     void measure(long smallBytes) {
-        places.replaceAll((place, bytes) -> Math.min(bytes, place.holder.bufferBytes()));
+        places.replaceAll((place, bytes) -> Math.min(bytes, place.holder().bufferBytes()));
         places.values().removeIf(bytes -> bytes <= smallBytes);
         totalBytes = places.values().stream().mapToLong(Long::longValue).sum();
     }

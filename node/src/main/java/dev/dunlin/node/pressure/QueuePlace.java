@@ -3,11 +3,13 @@ package dev.dunlin.node.pressure;
 
 import static dev.dunlin.node.pressure.PressureRules.SHORT_BYTES_MAX;
 
+import dev.dunlin.base.Invariant;
 import dev.dunlin.node.pressure.Demand.Kind;
+import dev.dunlin.node.pressure.MemoryQueue.Obstacle;
 import org.jspecify.annotations.Nullable;
 
 /// One client's standing in the [MemoryQueue], and the questions that it asks before it takes memory. After an answer that makes it
-/// wait, it is in the queue, which calls [Holder#resume] when it should ask again.
+/// wait, it is in the queue, until a [Round] says that it should ask again.
 ///
 /// Thread: owned by the node's loop.
 public final class QueuePlace {
@@ -31,25 +33,25 @@ public final class QueuePlace {
         LAST
     }
 
-    final long id;
-    final Holder holder;
+    private final long id;
+    private final Holder holder;
     private final MemoryQueue queue;
     private final Meter meter;
 
     /// Its rank in the queue, or 0. It keeps that until its command or transaction has run.
-    long ticket;
+    private long ticket;
 
     /// What it waits for; null if it waits for nothing, or only until it has read its own replies.
-    @Nullable Demand demand;
+    private @Nullable Demand demand;
 
     /// What its next command needs, if that waits until it has read its own replies; else 0.
-    long backlogBytes;
+    private long backlogBytes;
 
     /// What its input may take, or 0; see [UnfinishedInput].
-    long inputBytes;
+    private long inputBytes;
 
-    long waitsSinceMs;
-    Turn turn = Turn.USUAL;
+    private long waitsSinceMs;
+    private Turn turn = Turn.USUAL;
 
     /// What the last try of its command has lacked room for.
     private long failedBytes;
@@ -61,7 +63,7 @@ public final class QueuePlace {
         this.meter = meter;
     }
 
-    public Holder holder() {
+    Holder holder() {
         return holder;
     }
 
@@ -94,7 +96,7 @@ public final class QueuePlace {
             return false;
         }
         backlogBytes = Math.max(SHORT_BYTES_MAX, 2 * bytes);
-        queue.enter(this, null);
+        waitFor(null);
         return true;
     }
 
@@ -195,7 +197,7 @@ public final class QueuePlace {
     /// Notes what its requests and queued commands take, after some of them have run.
     public void keepsInput(long bytes) {
         if (bytes < inputBytes) {
-            queue.inputShrank(this, bytes <= meter.unaskedBytes() ? 0 : bytes);
+            inputShrank(bytes <= meter.unaskedBytes() ? 0 : bytes);
         }
     }
 
@@ -205,7 +207,7 @@ public final class QueuePlace {
         if (waiting != null && waiting.kind() == Kind.INPUT) {
             demand = null;
             if (backlogBytes == 0) {
-                queue.remove(this);
+                stopWaiting();
             }
         }
     }
@@ -219,7 +221,7 @@ public final class QueuePlace {
     ///
     /// @param keepsRank whether the transaction to which it belongs goes on
     public void ran(boolean keepsRank) {
-        queue.remove(this);
+        stopWaiting();
         failedBytes = 0;
         turn = Turn.USUAL;
         ticket = keepsRank ? ticket : 0;
@@ -229,9 +231,92 @@ public final class QueuePlace {
     public void leave() {
         ran(false);
         queue.left(this);
+        inputShrank(0);
     }
 
     private Answer ask(Demand wanted, PressureRules rules) {
-        return queue.ask(this, wanted, rules);
+        Obstacle obstacle = queue.obstacle(this, wanted, rules);
+        if (obstacle == null
+                || (turn != Turn.USUAL && queue.fitsBeyondMark(this, wanted, rules))) {
+            boolean inOrder = obstacle != null || queue.isInOrder(this, wanted, rules);
+            if (wanted.kind() == Kind.INPUT) {
+                takeTicket();
+                countInput(wanted.inputBytes());
+                needsNoInput();
+            }
+            queue.admitted(this, wanted, inOrder);
+            return Answer.GO;
+        }
+        if (turn == Turn.LAST) {
+            return Answer.REFUSE;
+        }
+        if (wanted.kind() != Kind.INPUT) {
+            backlogBytes = 0;
+        }
+        waitFor(wanted);
+        queue.meet(this, obstacle);
+        return Answer.WAIT;
+    }
+
+    private void takeTicket() {
+        ticket = ticket == 0 ? queue.nextTicket() : ticket;
+    }
+
+    private void waitFor(@Nullable Demand wanted) {
+        takeTicket();
+        demand = wanted;
+        Invariant.check(isWaiting(), "a client in the queue waits for something");
+        if (queue.enter(this)) {
+            waitsSinceMs = meter.nowMs();
+        }
+    }
+
+    private void stopWaiting() {
+        demand = null;
+        backlogBytes = 0;
+        queue.remove(this);
+    }
+
+    private void countInput(long bytes) {
+        queue.inputs().remove(this);
+        inputBytes = bytes;
+        queue.inputs().add(this);
+    }
+
+    private void inputShrank(long bytes) {
+        countInput(bytes);
+        queue.mayHaveRoom();
+    }
+
+    // For the rest of this package
+
+    /// Leaves the queue to ask again, with the rights of `granted` until [#turnEnded].
+    void turnBegan(Turn granted) {
+        stopWaiting();
+        turn = granted;
+    }
+
+    void turnEnded() {
+        turn = Turn.USUAL;
+    }
+
+    long id() {
+        return id;
+    }
+
+    long ticket() {
+        return ticket;
+    }
+
+    @Nullable Demand demand() {
+        return demand;
+    }
+
+    long backlogBytes() {
+        return backlogBytes;
+    }
+
+    long inputBytes() {
+        return inputBytes;
     }
 }

@@ -18,42 +18,40 @@ final class UnfinishedInput {
 
     private final TreeSet<QueuePlace> bySize =
             new TreeSet<>(
-                    Comparator.<QueuePlace>comparingLong(place -> place.inputBytes)
-                            .thenComparingLong(place -> -place.id));
+                    Comparator.<QueuePlace>comparingLong(place -> place.inputBytes())
+                            .thenComparingLong(place -> -place.id()));
     private long totalBytes;
 
-    /// Notes what a client's input may take; 0 if it needs no permission.
-    void set(QueuePlace place, long bytes) {
-        remove(place);
-        place.inputBytes = bytes;
-        if (bytes > 0) {
+    /// Counts a client's input, unless that needs no permission. Its size must not change until [#remove].
+    void add(QueuePlace place) {
+        if (place.inputBytes() > 0) {
             bySize.add(place);
-            totalBytes += bytes;
+            totalBytes += place.inputBytes();
         }
     }
 
-    private void remove(QueuePlace place) {
-        if (place.inputBytes > 0 && bySize.remove(place)) {
-            totalBytes -= place.inputBytes;
+    void remove(QueuePlace place) {
+        if (place.inputBytes() > 0 && bySize.remove(place)) {
+            totalBytes -= place.inputBytes();
         }
     }
 
     boolean isLargest(QueuePlace place) {
-        return place.inputBytes > 0
-                && (bySize.isEmpty() || place.inputBytes >= bySize.last().inputBytes);
+        return place.inputBytes() > 0
+                && (bySize.isEmpty() || place.inputBytes() >= bySize.last().inputBytes());
     }
 
     /// {@return whether the input of a client that is not the largest may grow to so many bytes}
     boolean admits(QueuePlace place, long bytes, PressureRules rules) {
-        long othersBytes = totalBytes - (bySize.contains(place) ? place.inputBytes : 0);
-        long largestBytes = bySize.isEmpty() ? 0 : bySize.last().inputBytes;
+        long othersBytes = totalBytes - (bySize.contains(place) ? place.inputBytes() : 0);
+        long largestBytes = bySize.isEmpty() ? 0 : bySize.last().inputBytes();
         return othersBytes + bytes - Math.max(largestBytes, bytes) <= rules.inputBytesMax();
     }
 
     /// Stops counting idle clients, until they ask again.
     void forgetIdle() {
         List<QueuePlace> idle = new ArrayList<>(bySize);
-        idle.removeIf(place -> place.demand != null || place.holder.stuckMs() <= IDLE_MS_MAX);
+        idle.removeIf(place -> place.demand() != null || place.holder().stuckMs() <= IDLE_MS_MAX);
         idle.forEach(this::remove);
     }
 }

@@ -301,8 +301,7 @@ final class SimulatedClient implements Holder {
         node.clients.remove(this);
     }
 
-    @Override
-    public void resume() {
+    void resume() {
         isHeld = false;
         sentAtMs = node.nowMs();
         run();
@@ -340,7 +339,7 @@ final class SimulatedClient implements Holder {
     }
 
     String state() {
-        Demand demand = place.demand;
+        Demand demand = place.demand();
         return plan.name
                 + (place.hasBacklog() ? " with backlog" : "")
                 + (demand == null ? "" : " waiting for " + demand.kind());
@@ -355,7 +354,7 @@ final class SimulatedClient implements Holder {
                         capacityBytes,
                         queuedBytes,
                         unreadBytes,
-                        place.demand,
+                        place.demand(),
                         node);
     }
 }

@@ -90,7 +90,7 @@ final class SimulatedNode implements Meter {
         errorBytes = 0;
         for (int i = 0; i < SERVES_PER_STEP && scheduled; i++) {
             scheduled = false;
-            var _ = queue.serve();
+            var _ = serve();
         }
         if (takenBytes > rules(0, 0).limitBytes()) {
             DisconnectRules.forLimit(this, _ -> false).forEach(this::disconnect);
@@ -100,8 +100,8 @@ final class SimulatedNode implements Meter {
         }
         if (nowMs % TICK_MS == 0) {
             queue.forgetOld();
-            queue.withBacklog().forEach(place -> ((SimulatedClient) place.holder()).limitReading());
-            DisconnectRules.forBlocked(queue.serve(), this).forEach(this::disconnect);
+            queue.withBacklog().forEach(holder -> ((SimulatedClient) holder).limitReading());
+            DisconnectRules.forBlocked(serve(), this).forEach(this::disconnect);
         }
     }
 
@@ -123,6 +123,14 @@ final class SimulatedNode implements Meter {
                                 .formatted(
                                         bytes.getCount(), state, bytes.getSum(), bytes.getMax())));
         return text.toString();
+    }
+
+    private Blocked serve() {
+        Round round = queue.serve();
+        for (Holder holder = round.next(); holder != null; holder = round.next()) {
+            ((SimulatedClient) holder).resume();
+        }
+        return round.blocked();
     }
 
     private void disconnect(DisconnectRules.Choice choice) {
