@@ -248,6 +248,7 @@ class ArchitectureTest {
                     "java.time.Instant.now",
                     ROOT + ".command.NodeServices.exactTime",
                     ROOT + ".loop.NodeLoop.unixMs",
+                    ROOT + ".loop.TurnLoop.unixMs",
                     ROOT + ".command.CommandContext.unixMs");
 
     /// Who needs dates: for the time at which commands run and keys expire, or to show them to people.

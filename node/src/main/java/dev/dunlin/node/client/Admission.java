@@ -5,14 +5,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.link.PortKind;
-import dev.dunlin.node.command.stats.KeyspaceStats;
-import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.Addresses;
-import dev.dunlin.node.loop.DirectReceive;
-import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.memory.MemoryBudget;
 import dev.dunlin.node.network.Network;
 import dev.dunlin.node.network.TlsHandler;
@@ -51,31 +47,18 @@ public final class Admission {
     /// until then.
     private static final int TLS_REFUSALS_MAX = 8;
 
-    private final NodeLoop loop;
     private final Settings settings;
     private final Network network;
+    private final ClientParts parts;
     private final ClientRegistry registry;
-    private final CommandProcessor processor;
-    private final KeyspaceStats stats;
     private final FileDescriptors descriptors;
-    private final UnauthenticatedBuffers unauthenticated =
-            new UnauthenticatedBuffers(BufferShares.ofProcess().clientBytes());
     private int tlsRefusals;
 
-    Admission(
-            NodeLoop loop,
-            Settings settings,
-            Network network,
-            ClientRegistry registry,
-            CommandProcessor processor,
-            KeyspaceStats stats,
-            FileDescriptors descriptors) {
-        this.loop = loop;
+    Admission(Settings settings, Network network, ClientParts parts, FileDescriptors descriptors) {
         this.settings = settings;
         this.network = network;
-        this.registry = registry;
-        this.processor = processor;
-        this.stats = stats;
+        this.parts = parts;
+        this.registry = parts.registry;
         this.descriptors = descriptors;
     }
 
@@ -89,15 +72,13 @@ public final class Admission {
         if (turnsAway(channel, encrypted, peer, full)) {
             return null;
         }
-        return admit(
-                new ClientSocket(
-                        channel, encrypted ? network.acceptTls(channel) : null, null, port, peer));
+        return admit(channel, encrypted ? network.acceptTls(channel) : null, null, port, peer);
     }
 
     /// Makes a client of a connection through the Unix socket `file`, or refuses it.
     void accept(Channel channel, Path file) {
         if (!turnsAway(channel, false, null)) {
-            admit(new ClientSocket(channel, null, file, PortKind.ORDINARY, null));
+            admit(channel, null, file, PortKind.ORDINARY, null);
         }
     }
 
@@ -124,21 +105,27 @@ public final class Admission {
         return true;
     }
 
-    private Client admit(ClientSocket socket) {
-        stats.connectionsReceived++;
-        loop.turn();
-        var connection =
-                new ClientConnection(registry, processor, socket, unauthenticated, loop.steadyMs());
-        registry.add(connection.client());
-        socket.channel().pipeline().addLast(connection);
-        DirectReceive.start(socket.channel(), connection);
-        TlsHandler tls = socket.tls();
+    private Client admit(
+            Channel channel,
+            @Nullable TlsHandler tls,
+            @Nullable Path unixSocket,
+            PortKind port,
+            @Nullable SocketAddress peer) {
+        int descriptor = channel instanceof UnixChannel unix ? unix.fd().intValue() : -1;
+        var origin =
+                new ClientOrigin(
+                        port, tls != null, unixSocket, peer, channel::localAddress, descriptor);
+        var socket =
+                new NettySocket(
+                        channel, tls, parts.memory.slices(), parts.pressure.queue()::mayHaveRoom);
+        ClientConnection connection = parts.connect(socket, origin);
+        socket.start(connection);
         if (tls != null) {
             tls.handshakeFuture()
                     .addListener(handshake -> {
                         if (tls.hasFailed()) {
                             registry.handshakeFailed(connection.client());
-                        } else if (handshake.isSuccess() && socket.port() != PortKind.SENTINEL) {
+                        } else if (handshake.isSuccess() && port != PortKind.SENTINEL) {
                             // The Sentinel port has no users that a certificate could name.
                             registry.certified(
                                     connection.client(),
@@ -173,7 +160,7 @@ public final class Admission {
     }
 
     private void refuse(Channel channel, boolean encrypted, String error) {
-        stats.connectionsRejected++;
+        parts.stats.connectionsRejected++;
         if (encrypted) {
             if (tlsRefusals == TLS_REFUSALS_MAX) {
                 channel.close();

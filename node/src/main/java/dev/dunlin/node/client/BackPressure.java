@@ -2,7 +2,7 @@
 package dev.dunlin.node.client;
 
 import dev.dunlin.node.command.stats.KeyspaceStats;
-import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.loop.TurnLoop;
 import dev.dunlin.node.pressure.Blocked;
 import dev.dunlin.node.pressure.DisconnectRules;
 import dev.dunlin.node.pressure.Holder;
@@ -18,15 +18,21 @@ public final class BackPressure {
     /// Serving measures all clients, which takes about a tenth of this for each.
     private static final long DELAY_NS_PER_CLIENT = 2_000;
 
-    private final NodeLoop loop;
+    private final TurnLoop loop;
     private final ClientRegistry registry;
     private final ClientMemory memory;
     private final KeyspaceStats stats;
+    private final ReadyClients ready;
     private final MemoryQueue queue;
     private boolean scheduled;
 
-    public BackPressure(
-            NodeLoop loop, ClientRegistry registry, ClientMemory memory, KeyspaceStats stats) {
+    BackPressure(
+            TurnLoop loop,
+            ClientRegistry registry,
+            ClientMemory memory,
+            KeyspaceStats stats,
+            ReadyClients ready) {
+        this.ready = ready;
         this.loop = loop;
         this.registry = registry;
         this.memory = memory;
@@ -53,7 +59,7 @@ public final class BackPressure {
     }
 
     private void serveSoon() {
-        if (!scheduled && !loop.eventLoop().isShuttingDown()) {
+        if (!scheduled && !loop.isEnding()) {
             scheduled = true;
             loop.timer(
                     DELAY_NS_PER_CLIENT * registry.count(),
@@ -67,11 +73,14 @@ public final class BackPressure {
 
     private Blocked serve() {
         if (!queue.isEmpty()) {
+            // During the round, a newcomer would not see all that it has to wait behind.
+            ready.run();
             memory.measure();
         }
         Round round = queue.serve();
         for (Holder holder = round.next(); holder != null; holder = round.next()) {
             ConnectionRoom.of(holder).resume();
+            ready.run();
         }
         stats.clientsWaitingForMemory = queue.size();
         return round.blocked();

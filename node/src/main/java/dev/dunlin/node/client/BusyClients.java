@@ -2,208 +2,134 @@
 package dev.dunlin.node.client;
 
 import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.CommandRunner;
 import dev.dunlin.node.command.args.Args;
-import dev.dunlin.node.loop.BufferMemory;
-import dev.dunlin.node.loop.NodeLoop;
-import dev.dunlin.node.pressure.RequestRoom;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RequestParser;
 import dev.dunlin.node.resp.Requests;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 
 /// Serves the other clients while a script takes too long: most commands are refused with BUSY, a few such as SCRIPT KILL run.
 ///
-/// The script is in the middle of a batch of commands, so nothing of that batch may be touched. This class therefore has its own parser,
-/// arguments and replies. What it cannot answer yet, it keeps until the script has ended. That counts as the clients' memory.
+/// The script is in the middle of a batch of commands, so nothing of that batch may be touched. This class therefore has its own
+/// arguments and replies. What it cannot answer stays in each [ClientInput] until the script has ended.
 ///
 /// Thread: owned by the node's loop.
 public final class BusyClients {
-    private final NodeLoop loop;
-    private final CommandRunner runner;
+    private final ClientParts parts;
     private final Args args;
-    private final HotSettings settings;
-    private final TurnReplies turn;
-    private final ClientMemory memory;
     private final Requests requests = new Requests();
     private final ReplyWriter reply = new ReplyWriter(PooledByteBufAllocator.DEFAULT);
 
-    /// What clients have sent since the script became slow.
-    private final Map<ClientConnection, ByteBuf> received = new LinkedHashMap<>();
+    /// The connections with input, or the end of it, that this class has not dealt with.
+    private final Set<ClientConnection> unanswered = new LinkedHashSet<>();
 
-    /// Whether a script is running that takes too long.
-    private boolean serving;
+    private boolean isServing;
 
-    /// Whether received bytes come here: while `serving`, and after that until the connections have theirs back.
-    private boolean active;
-
-    public BusyClients(
-            NodeLoop loop,
-            CommandRunner runner,
-            Args args,
-            HotSettings settings,
-            TurnReplies turn,
-            ClientMemory memory) {
-        this.loop = loop;
-        this.runner = runner;
+    BusyClients(ClientParts parts, Args args) {
+        this.parts = parts;
         this.args = args;
-        this.settings = settings;
-        this.turn = turn;
-        this.memory = memory;
     }
 
-    /// {@return whether connections have to pass on what they receive}
-    boolean isActive() {
-        return active;
+    /// {@return whether a script is running that takes too long}
+    boolean isServing() {
+        return isServing;
+    }
+
+    void add(ClientConnection connection) {
+        unanswered.add(connection);
     }
 
     /// Reads the sockets and answers. Called by the script.
     public void serve() {
-        if (!serving) {
-            serving = true;
-            active = true;
-            takeWaiting();
-            if (runner.logIsComplete()) {
-                // Commands that ran before the script must not wait for its end.
-                turn.sendNow();
+        if (!isServing) {
+            begin();
+        }
+        parts.loop.serveSockets();
+        for (ClientConnection connection : List.copyOf(unanswered)) {
+            if (connection.input().mayHaveRequest() && mayAnswer(connection)) {
+                answer(connection);
+            }
+            connection.settle();
+            if (connection.input().isEmpty() || !connection.isOpen()) {
+                unanswered.remove(connection);
             }
         }
-        loop.serveSockets();
-        for (Map.Entry<ClientConnection, ByteBuf> entry : List.copyOf(received.entrySet())) {
-            if (entry.getKey().isIdle()) {
-                answer(entry.getKey(), entry.getValue());
-            }
-            // Nothing can wait its turn for memory here, so the rest of a long request stays in
-            // the socket.
-            ByteBuf kept = received.get(entry.getKey());
-            entry.getKey().reading(kept == null || kept.readableBytes() <= memory.unaskedBytes());
-        }
-        memory.enforce();
+        parts.memory.enforce();
     }
 
-    /// {@return the memory for what a client has sent since the script became slow}
-    long bytes(ClientConnection connection) {
-        ByteBuf bytes = received.get(connection);
-        return bytes == null ? 0 : bytes.capacity();
-    }
-
-    /// Drops what a client has sent, because its connection is closed.
-    void forget(ClientConnection connection) {
-        ByteBuf bytes = received.remove(connection);
-        if (bytes != null) {
-            bytes.release();
-        }
-    }
-
-    /// Takes over what has arrived before, so that no client waits for the end of the script only because its command came at the
-    /// same moment.
-    private void takeWaiting() {
-        for (Client client : runner.context().services().clients()) {
+    private void begin() {
+        isServing = true;
+        parts.ready.suspend(true);
+        // No client should wait for the end of the script only because its command came at the
+        // same moment.
+        for (Client client : List.copyOf(parts.registry.all())) {
             if (client.link() instanceof ClientConnection connection) {
-                ByteBuf bytes = connection.handOver();
-                if (bytes != null) {
-                    receive(connection, bytes);
+                connection.keepBorrowed();
+                if (connection.input().isKept()) {
+                    unanswered.add(connection);
                 }
             }
         }
-    }
-
-    /// Takes bytes that a connection has received, together with their ownership.
-    void receive(ClientConnection connection, ByteBuf bytes) {
-        ByteBuf before = received.get(connection);
-        if (before == null) {
-            ByteBuf kept = BufferMemory.fitted(bytes);
-            memory.grew(kept.capacity());
-            received.put(connection, kept);
-            return;
-        }
-        int more = bytes.readableBytes();
-        if (before.readerIndex() > 0 && before.writableBytes() < more) {
-            before.discardReadBytes();
-        }
-        ByteBuf both =
-                before.writableBytes() < more
-                        ? memory.grow(
-                                before,
-                                RequestRoom.forReceived((long) before.readableBytes() + more))
-                        : before;
-        received.put(connection, both);
-        both.writeBytes(bytes);
-        bytes.release();
-        if (both.readableBytes() > settings.queryBufferBytesMax()) {
-            connection.close();
+        if (parts.runner.logIsComplete()) {
+            // Commands that ran before the script must not wait for its end.
+            parts.replies.sendNow();
         }
     }
 
-    private void answer(ClientConnection connection, ByteBuf bytes) {
-        RequestParser parser = connection.parser();
-        if (bytes.readableBytes() < parser.bytesNeeded()) {
-            return;
-        }
-        Client client = connection.client();
-        // A command may close its own connection.
-        bytes.retain();
-        long base = bytes.memoryAddress();
-        long at = base + bytes.readerIndex();
-        long end = base + bytes.writerIndex();
-        reply.begin(client.resp3());
-        boolean waits = false;
-        while (at < end && !waits && connection.isIdle() && !client.closeAfterReply()) {
+    private static boolean mayAnswer(ClientConnection connection) {
+        return connection.output().isIdle() && connection.takesCommands();
+    }
+
+    private void answer(ClientConnection connection) {
+        ClientInput input = connection.input();
+        reply.begin(connection.client().resp3());
+        input.beginRun();
+        long consumed = input.from();
+        try {
+            consumed = run(connection, consumed, input.to());
+        } finally {
             requests.clear();
-            long parsed =
-                    parser.parse(
-                            requests, at, end, settings.bulkBytesMax(), client.authenticated());
-            String error = parser.error();
-            if (requests.count() == 0 && error != null) {
-                connection.protocolError(error, reply);
-            }
-            if (requests.count() == 0) {
-                break;
-            }
-            for (int i = 0; i < requests.count() && !waits && client.blocked() == null; i++) {
-                requests.bindTo(args, i);
-                waits = !runner.runBeside(client, args, loop.unixMs(), reply);
-                if (!waits) {
-                    client.commandEnded();
-                    at = requests.end(i);
-                }
-            }
-            if (at < parsed) {
-                parser.forget();
-                break;
-            }
+            input.endRun(consumed);
         }
-        requests.clear();
         connection.sendAtOnce(reply);
-        bytes.readerIndex((int) (at - base));
-        if (!bytes.isReadable()) {
-            forget(connection);
-        }
-        bytes.release();
     }
 
-    /// Called when the script has ended. The rest runs as if it had just arrived, once the current batch is done. Until then,
-    /// what arrives is added to it, so that it stays in order.
+    /// {@return the address after the last request that has run}
+    private long run(ClientConnection connection, long from, long to) {
+        RequestParser parser = connection.input().parser();
+        Client client = connection.client();
+        long bulkBytesMax = parts.settings.bulkBytesMax();
+        long at = from;
+        while (at < to && mayAnswer(connection)) {
+            requests.clear();
+            long parsed = parser.parse(requests, at, to, bulkBytesMax, client.authenticated());
+            if (requests.count() == 0) {
+                connection.answerProtocolError(reply);
+                return parsed;
+            }
+            for (int i = 0; i < requests.count(); i++) {
+                requests.bindTo(args, i);
+                if (!connection.takesCommands()
+                        || !parts.runner.runBeside(client, args, parts.loop.unixMs(), reply)) {
+                    parser.forget();
+                    return at;
+                }
+                client.commandEnded();
+                at = requests.end(i);
+            }
+            at = parsed;
+        }
+        return at;
+    }
+
+    /// Called when the script has ended. What was not answered runs after the current batch.
     public void end() {
-        serving = false;
-        loop.submit(this::giveBack);
-    }
-
-    private void giveBack() {
-        if (serving) {
-            return;
-        }
-        active = false;
-        var rest = new ArrayList<>(received.entrySet());
-        received.clear();
-        for (Map.Entry<ClientConnection, ByteBuf> entry : rest) {
-            loop.turn();
-            entry.getKey().read(entry.getValue());
-        }
+        isServing = false;
+        parts.ready.suspend(false);
+        unanswered.forEach(ClientConnection::resume);
+        unanswered.clear();
     }
 }

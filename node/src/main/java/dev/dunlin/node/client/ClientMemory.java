@@ -4,6 +4,7 @@ package dev.dunlin.node.client;
 import dev.dunlin.formats.memory.MappedBuffer;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.ClientLine;
+import dev.dunlin.node.command.link.CloseReason;
 import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
@@ -122,6 +123,7 @@ public final class ClientMemory implements Meter {
     public ClientMemory(
             ClientRegistry registry,
             Settings settings,
+            BufferShares shares,
             MemoryAccount node,
             KeyspaceStats stats,
             LongSupplier steadyMs,
@@ -131,7 +133,7 @@ public final class ClientMemory implements Meter {
         this.settings = settings;
         this.node = node;
         this.roomBytes = node.clientRoomBytes(0);
-        this.slices = new SliceRules(BufferShares.ofProcess().clientBytes());
+        this.slices = new SliceRules(shares.clientBytes());
         this.stats = stats;
         stats.memoryLimitBytes = node.limitBytes();
         stats.clientsBorrow = node.borrows();
@@ -196,7 +198,7 @@ public final class ClientMemory implements Meter {
     }
 
     /// {@return how many bytes of messages may wait for a commit or the disk before their publishers wait too}
-    public long heldMessageBytesMax() {
+    long heldMessageBytesMax() {
         return Math.min(HELD_MESSAGE_BYTES_MAX, roomBytes / 8);
     }
 
@@ -449,7 +451,7 @@ public final class ClientMemory implements Meter {
                 reason,
                 ClientLine.describe(client, steadyMs.getAsLong()));
         stats.evictedClients++;
-        client.link().close();
+        client.link().close(CloseReason.EVICTED);
     }
 
     static boolean counts(Client client) {

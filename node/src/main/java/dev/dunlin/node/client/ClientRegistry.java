@@ -5,6 +5,7 @@ import dev.dunlin.base.HeapBudget;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.command.link.CloseReason;
 import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.resp.RespError;
@@ -95,7 +96,7 @@ public final class ClientRegistry {
     /// Closes all connections at once, and accepts no more.
     public void close() {
         closed = true;
-        List.copyOf(clients.values()).forEach(client -> client.link().close());
+        List.copyOf(clients.values()).forEach(client -> client.link().close(CloseReason.SHUTDOWN));
     }
 
     /// {@return whether all connections were closed, because the node ends}

@@ -1,47 +1,55 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.client;
 
-import dev.dunlin.node.command.link.PortKind;
-import dev.dunlin.node.network.TlsHandler;
-import io.netty.channel.Channel;
-import io.netty.util.NetUtil;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
-import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
+import dev.dunlin.node.replication.ReplicaSession;
+import io.netty.buffer.ByteBuf;
 
-/// The way by which a client has come.
+/// What a [ClientConnection] needs of its socket. The socket reports back through the connection's methods that begin with `on`.
 ///
-/// @param tls null for a plain connection
-/// @param unixSocket null for TCP
-/// @param peer the client's address; for a relayed connection it is not the channel's
-record ClientSocket(
-        Channel channel,
-        @Nullable TlsHandler tls,
-        @Nullable Path unixSocket,
-        PortKind port,
-        @Nullable SocketAddress peer) {
-    String peerAddress() {
-        return unixSocket == null ? text(peer) : unixSocket + ":0";
-    }
+/// Thread: called on the node's loop.
+interface ClientSocket {
+    /// A read that is under way may still arrive after reading was turned off.
+    void reading(boolean on);
 
-    String localAddress() {
-        return unixSocket == null ? text(channel.localAddress()) : unixSocket + ":0";
-    }
+    boolean isReading();
 
-    /// {@return `127.0.0.1:6379` or `[::1]:6379`}
-    private static String text(@Nullable SocketAddress address) {
-        return address instanceof InetSocketAddress inet
-                ? NetUtil.toSocketAddressString(inet)
-                : "?:0";
-    }
-
-    boolean isInHandshake() {
-        return tls != null && !tls.isEstablished();
-    }
+    boolean isInHandshake();
 
     /// {@return the memory for what was received but cannot be decrypted yet}
-    long encryptedBytes() {
-        return tls == null ? 0 : tls.heldBytes();
-    }
+    long encryptedBytes();
+
+    /// Sends and releases a buffer, if the socket takes all of it at once.
+    ///
+    /// @return false if the caller must [#write] the rest and [#flush]
+    boolean trySend(ByteBuf bytes);
+
+    /// Takes over a buffer, which is sent after the next [#flush].
+    void write(ByteBuf bytes);
+
+    void flush();
+
+    /// {@return whether [#sendPieces] is possible}
+    boolean takesPieces();
+
+    /// Sends what the socket takes at once of an array of `struct iovec`. {@return how many bytes that was}
+    long sendPieces(long pieces, int count);
+
+    /// {@return the written bytes that the kernel has not taken yet} It visits each buffer.
+    long unsentBytes();
+
+    /// {@return the same, with an overhead for each buffer} Cheap.
+    long pendingBytes();
+
+    /// {@return their memory, with only this client's part of what it shares with others}
+    long memoryBytes();
+
+    /// See [ClientLink#stream].
+    void stream(ByteBuf bytes, Runnable onSent);
+
+    ReplicaSession newReplicaSession();
+
+    /// Closes the socket when it has taken all that was written. {@return whether it has taken it already}
+    boolean closeWhenSent();
+
+    void close();
 }

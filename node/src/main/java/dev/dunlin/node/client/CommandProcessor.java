@@ -10,36 +10,28 @@ import dev.dunlin.node.command.CommandRunner;
 import dev.dunlin.node.command.CommandTable;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.Flag;
-import dev.dunlin.node.command.stats.KeyspaceStats;
-import dev.dunlin.node.config.BufferLimits;
-import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.durability.ReplyBarrier;
-import dev.dunlin.node.loop.NodeLoop;
-import dev.dunlin.node.replication.ReplicationLog;
+import dev.dunlin.node.loop.TurnLoop;
 import dev.dunlin.node.resp.ReplyWriter;
-import dev.dunlin.node.resp.RequestParser;
 import dev.dunlin.node.resp.Requests;
 import dev.dunlin.store.keyspace.Database;
 import dev.dunlin.store.keyspace.KeysAhead;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Turns received bytes into executed commands, a batch at a time.
 ///
 /// A batch runs in two phases. First all its requests are parsed, and the memory that they will
 /// need is prefetched ([KeysAhead]). Then the commands run one after the other and find their data
 /// in the CPU cache. A batch is what one client has sent in a pipeline, or what several clients
-/// have sent in one turn of the loop ([TurnReads]); the clock and the settings are read once for
+/// have sent in one turn of the loop ([ReadyClients]); the clock and the settings are read once for
 /// it.
 ///
 /// Thread: owned by the node's loop.
-public final class CommandProcessor {
-    private static final Logger LOG = LoggerFactory.getLogger(CommandProcessor.class);
-
+final class CommandProcessor {
     /// How many keys are prefetched besides the first of each request. More would evict each other
     /// from the CPU cache.
     private static final int FURTHER_KEYS_MAX = 1024;
@@ -47,15 +39,15 @@ public final class CommandProcessor {
     /// Hashing a longer member twice would cost more than prefetching it saves.
     private static final int MEMBER_BYTES_MAX = 256;
 
-    private final NodeLoop loop;
+    private final TurnLoop loop;
     private final CommandTable table;
     private final CommandRunner runner;
     private final CommandContext ctx;
-    private final KeyspaceStats stats;
+    private final ClientAccounting accounting;
     private final HotSettings settings;
-    private final ReplyWriter reply;
+    private final ReplyWriter reply = new ReplyWriter(PooledByteBufAllocator.DEFAULT);
     private final HeldClients heldClients;
-    private final TurnReads reads;
+    private final ReadyClients ready;
     private final TurnReplies turn;
     private final ReplyBarrier barrier;
     private final BatchDependence batchDependence;
@@ -64,7 +56,6 @@ public final class CommandProcessor {
     private final BusyClients busy;
     private final LongGets longGets;
     private final @Nullable Command get;
-    private final long requestBytesMax = BufferShares.ofProcess().requestBytes();
 
     private final Requests requests = new Requests();
     private final Args args;
@@ -101,185 +92,165 @@ public final class CommandProcessor {
     /// Whether the current client's commands began during a planned failover; see [ReplyBarrier#isHandingOver].
     private boolean inHandover;
 
-    public CommandProcessor(
-            NodeLoop loop,
-            CommandTable table,
-            CommandRunner runner,
-            Args args,
-            KeyspaceStats stats,
-            HotSettings settings,
-            ReplyWriter reply,
-            HeldClients heldClients,
-            TurnReplies turn,
-            ReplyBarrier barrier,
-            ClientMemory clientMemory,
-            BackPressure pressure,
-            BusyClients busy) {
-        this.loop = loop;
+    CommandProcessor(ClientParts parts, CommandTable table, Args args, LongGets longGets) {
+        this.loop = parts.loop;
         this.table = table;
-        this.runner = runner;
+        this.runner = parts.runner;
         this.ctx = runner.context();
         this.ahead = new KeysAhead(ctx.keyspace(), Requests.BATCH_MAX + FURTHER_KEYS_MAX);
         this.args = args;
-        this.stats = stats;
-        this.settings = settings;
-        this.reply = reply;
-        this.heldClients = heldClients;
-        this.reads = new TurnReads(loop, this::processTogether);
-        this.turn = turn;
-        this.barrier = barrier;
+        this.accounting = parts.accounting;
+        this.settings = parts.settings;
+        this.heldClients = parts.heldClients;
+        this.ready = parts.ready;
+        this.turn = parts.replies;
+        this.barrier = parts.barrier;
         this.batchDependence = new BatchDependence(barrier, runner);
-        this.clientMemory = clientMemory;
-        this.pressure = pressure;
-        this.busy = busy;
-        ReplicationLog log = ctx.services().replication().log();
-        this.longGets = new LongGets(loop, barrier, () -> log.publishedOffset() == log.offset());
+        this.clientMemory = parts.memory;
+        this.pressure = parts.pressure;
+        this.busy = parts.busy;
+        this.longGets = longGets;
         this.get = table.find("get");
         reply.shortcut(this::sendLongGet);
         reply.unchanged(runner::hasChangedNothing);
     }
 
-    /// Runs all complete requests between two addresses, and queues their replies.
-    ///
-    /// @return the address up to which bytes were consumed
-    long process(ClientConnection connection, RequestParser parser, long from, long to) {
+    /// Runs the complete requests in a connection's input, and queues their replies.
+    void process(ClientConnection connection) {
         Client client = connection.client();
+        ClientInput input = connection.input();
         beginBatch();
         beginReplies(connection);
-        long at = from;
+        input.beginRun();
+        long at = input.from();
         try {
-            while (at < to && connection.takesCommands()) {
+            while (at < input.to() && connection.takesCommands() && !ready.isDeferring()) {
                 requests.clear();
-                long parsed = parse(client, parser, at, to);
+                long parsed = parse(connection, at);
                 int count = requests.count();
                 if (count == 0) {
-                    String error = parser.error();
-                    if (error != null) {
-                        connection.protocolError(error, reply);
-                    }
-                    return parsed;
+                    connection.answerProtocolError(reply);
+                    at = parsed;
+                    break;
                 }
                 lookUp(client, 0, count);
                 lookAhead(count);
                 at = execute(connection, 0, count, at, parsed);
                 runner.timing().groupEnded(loop.unixMs());
             }
-            return at;
         } finally {
             endBatch();
             queueReplies(connection);
+            input.endRun(at);
         }
     }
 
-    /// {@return whether a command of this connection is running, if any is}
-    boolean isRunning(ClientConnection connection) {
-        return connection == running;
-    }
-
-    TurnReads reads() {
-        return reads;
-    }
-
-    /// Runs what these connections have received, in batches of several clients.
-    private void processTogether(List<ClientConnection> connections) {
+    /// Runs the [ReadyClients] in their order. Those that have just received short requests share their batches.
+    void runAll(List<ClientConnection> connections) {
         int next = 0;
         while (next < connections.size()) {
-            if (!connections.get(next).isInBatch()) {
+            ClientConnection connection = connections.get(next);
+            if (joinsBatch(connection)) {
+                next = processTogether(connections, next);
+            } else {
+                next++;
+                connection.taken();
                 sendIfMuch();
-                connections.get(next++).runDeferred();
-                continue;
-            }
-            int clients = 0;
-            beginBatch();
-            try {
-                for (;
-                        next < connections.size()
-                                && takesMore(clients)
-                                && connections.get(next).isInBatch();
-                        next++) {
-                    ClientConnection connection = connections.get(next);
-                    if (connection.takesArrived()) {
-                        int before = requests.count();
-                        sources[clients] = connection;
-                        parsedTo[clients] = connection.parseArrived(this);
-                        lastRequest[clients++] = requests.count();
-                        lookUp(connection.client(), before, requests.count());
-                    }
-                }
-                lookAhead(requests.count());
-                runTogether(clients);
-            } finally {
-                endBatch();
-                for (int i = 0; i < clients; i++) {
-                    // What did not fit into the batch, is incomplete, or is not a valid request.
-                    sendIfMuch();
-                    processRemaining(sources[i]);
-                }
+                connection.run();
             }
         }
     }
 
-    /// Sends long replies before the end of the turn, if they have piled up.
-    void sendIfMuch() {
-        if (!replying && !busy.isActive()) {
-            turn.sendIfMuch();
-        }
+    private static boolean joinsBatch(ClientConnection connection) {
+        return connection.input().isBorrowed() && connection.takesCommands();
     }
 
-    private void processRemaining(ClientConnection connection) {
+    /// {@return the index of the first connection that is not in the batch}
+    private int processTogether(List<ClientConnection> connections, int first) {
+        int clients = 0;
+        beginBatch();
         try {
-            connection.processRemaining();
-        } catch (Throwable e) {
-            connection.failed(e);
+            // Clients without a complete request take room as well.
+            while (first + clients < connections.size()
+                    && clients < Requests.BATCH_MAX
+                    && !requests.isFull()
+                    && joinsBatch(connections.get(first + clients))) {
+                ClientConnection connection = connections.get(first + clients);
+                connection.taken();
+                int before = requests.count();
+                sources[clients] = connection;
+                parsedTo[clients] = parse(connection, connection.input().from());
+                lastRequest[clients++] = requests.count();
+                lookUp(connection.client(), before, requests.count());
+            }
+            lookAhead(requests.count());
+            runTogether(clients);
+        } finally {
+            endBatch();
+            for (int i = 0; i < clients; i++) {
+                // What did not fit into the batch, is incomplete, or is not a valid request.
+                sendIfMuch();
+                sources[i].runRest();
+            }
         }
-    }
-
-    /// Limits what clients keep before the end of the turn, if they have sent much in it.
-    void limitKeptInput() {
-        if (!replying) {
-            clientMemory.enforceIfFarOver();
-        }
-    }
-
-    /// {@return whether there is room for one more client in the batch} Clients without a complete request take room as well.
-    private boolean takesMore(int clients) {
-        return clients < Requests.BATCH_MAX && !requests.isFull();
+        return first + clients;
     }
 
     private void runTogether(int clients) {
         int first = 0;
         for (int i = 0; i < clients; i++) {
             ClientConnection connection = sources[i];
-            // After long replies, each further client gets a batch of its own, with a chance to
-            // send before it.
-            if (!connection.isInBatch() || turn.hasMuch() || reads.isDeferring()) {
-                connection.parser().forget();
-                first = lastRequest[i];
-                continue;
+            // A slow script may have answered this client meanwhile. And after long replies, each
+            // further client gets a batch of its own, with a chance to send before it.
+            if (joinsBatch(connection) && !turn.hasMuch() && !ready.isDeferring()) {
+                runPart(connection, first, lastRequest[i], parsedTo[i]);
+            } else {
+                connection.input().parser().forget();
             }
-            beginReplies(connection);
-            long consumed = connection.arrivedFrom();
-            try {
-                if (connection.takesCommands()) {
-                    consumed = execute(connection, first, lastRequest[i], consumed, parsedTo[i]);
-                }
-            } catch (Throwable e) {
-                connection.failed(e);
-            }
-            connection.consumedArrived(consumed);
-            queueReplies(connection);
             first = lastRequest[i];
         }
-        if (clients > 0) {
-            runner.timing().groupEnded(loop.unixMs());
+        runner.timing().groupEnded(loop.unixMs());
+    }
+
+    private void runPart(ClientConnection connection, int first, int end, long parsed) {
+        ClientInput input = connection.input();
+        beginReplies(connection);
+        input.beginRun();
+        long consumed = input.from();
+        try {
+            consumed = execute(connection, first, end, consumed, parsed);
+        } catch (Throwable e) {
+            connection.failed(e);
+        }
+        queueReplies(connection);
+        input.endRun(consumed);
+    }
+
+    /// Sends long replies before the end of the turn, if they have piled up.
+    private void sendIfMuch() {
+        if (!replying && !busy.isServing()) {
+            turn.sendIfMuch();
         }
     }
 
-    /// Parses one more client's requests into the batch.
+    /// Limits what clients take before the end of the turn, because one turn can read much.
+    ///
+    /// @param keepsInput whether the read has left input
+    void afterRead(boolean keepsInput) {
+        sendIfMuch();
+        if (keepsInput && !replying) {
+            clientMemory.enforceIfFarOver();
+        }
+    }
+
+    /// Parses a connection's requests into the batch.
     ///
     /// @return the address after the last complete request
-    long parse(Client client, RequestParser parser, long from, long to) {
-        return parser.parse(requests, from, to, settings.bulkBytesMax(), !isAnonymous(client));
+    private long parse(ClientConnection connection, long from) {
+        ClientInput input = connection.input();
+        boolean authenticated = !ctx.access().isAnonymous(connection.client());
+        return input.parser()
+                .parse(requests, from, input.to(), settings.bulkBytesMax(), authenticated);
     }
 
     private void beginBatch() {
@@ -313,7 +284,7 @@ public final class CommandProcessor {
     private void queue(
             ClientConnection connection, boolean leased, boolean handingOver, long dependence) {
         boolean needsLease = leased && !(handingOver && barrier.survivesHandover(dependence));
-        connection.queue(reply, needsLease, dependence, turn);
+        connection.queue(reply, needsLease, dependence);
     }
 
     /// Looks up the commands of a client's requests, and hashes their first keys.
@@ -398,7 +369,7 @@ public final class CommandProcessor {
         long ran = runRequests(connection, first, end, start, parsed);
         if (ran != parsed) {
             // The next request to parse is not the incomplete one that the parser remembers.
-            connection.parser().forget();
+            connection.input().parser().forget();
         }
         return ran;
     }
@@ -420,8 +391,8 @@ public final class CommandProcessor {
             Command called = called(rows[i]);
             if (called != null && called.runsScripts(client) && !loop.isInTask()) {
                 // It may have to serve the sockets while it runs.
-                reads.deferScript();
-                connection.defer();
+                ready.deferScript();
+                connection.makeReady();
                 return i == first ? start : requests.end(i - 1);
             }
             if (!runWithRoom(connection, rows[i], called, reply.takenBytes() <= unaskedBytes)) {
@@ -532,7 +503,7 @@ public final class CommandProcessor {
             return 0;
         }
         long sent = longGets.send(connection, header, headerBytes, value, valueBytes);
-        countSent(sent);
+        accounting.sent(sent);
         return sent;
     }
 
@@ -589,109 +560,7 @@ public final class CommandProcessor {
     /// Queues what the running batch has replied to this connection so far.
     void takeReplies(ClientConnection connection) {
         if (replying && !reply.isEmpty()) {
-            connection.queue(reply, false, batchDependence.value(), turn);
+            connection.queue(reply, false, batchDependence.value());
         }
-    }
-
-    BusyClients busy() {
-        return busy;
-    }
-
-    HeldReplies<ClientConnection> heldReplies() {
-        return turn.held();
-    }
-
-    ReplyBarrier barrier() {
-        return barrier;
-    }
-
-    /// {@return the steady clock at the start of this turn}
-    long steadyMs() {
-        return loop.steadyMs();
-    }
-
-    boolean isAnonymous(Client client) {
-        return ctx.access().isAnonymous(client);
-    }
-
-    boolean requiresAuthentication() {
-        return ctx.access().users().requiresAuthentication();
-    }
-
-    /// {@return how many bytes of a client's requests may wait}
-    ///
-    /// @param isPipeline whether they are complete requests that the node holds back
-    long queryBufferBytesMax(boolean isPipeline) {
-        long configured = settings.queryBufferBytesMax();
-        return isPipeline ? configured : Math.min(configured, requestBytesMax);
-    }
-
-    void queryBufferOverrun(Client client, long bytesMax) {
-        stats.inputOverruns++;
-        LOG.warn(
-                "client closed reason=query_buffer_limit id={} addr={} limit_bytes={}",
-                client.id(),
-                client.link().peerAddress(),
-                bytesMax);
-    }
-
-    BufferLimits.Limit outputLimit(Client client) {
-        return client.isSubscribed() ? settings.messageBuffer() : settings.outputBuffer();
-    }
-
-    void outputBufferOverrun(Client client, long pendingBytes) {
-        stats.outputOverruns++;
-        LOG.warn(
-                "client closed reason=output_buffer_limit id={} addr={} pending_bytes={}",
-                client.id(),
-                client.link().peerAddress(),
-                pendingBytes);
-    }
-
-    void fault(Client client, Throwable cause) {
-        if (loop.endsNode(cause)) {
-            return;
-        }
-        if (cause instanceof OutOfMemoryError) {
-            // This client may have asked for little.
-            clientMemory.ranOut();
-        }
-        LOG.error(
-                "client closed reason=internal_error id={} addr={}",
-                client.id(),
-                client.link().peerAddress(),
-                cause);
-    }
-
-    void countReceived(int bytes) {
-        stats.reads++;
-        stats.bytesReceived += bytes;
-        // They may stay, as queued commands do.
-        clientMemory.grew(bytes);
-    }
-
-    /// A reply has to wait until the node is sure that it still is the primary.
-    void waitsForLease() {
-        stats.leaseWaits.begin(steadyMs());
-    }
-
-    BackPressure pressure() {
-        return pressure;
-    }
-
-    ClientMemory memory() {
-        return clientMemory;
-    }
-
-    /// Counts received bytes that no command has consumed yet.
-    void countWaiting(long bytes) {
-        clientMemory.grew(bytes);
-        turn.commandsRan();
-    }
-
-    void countSent(long bytes) {
-        clientMemory.grew(bytes);
-        stats.writes++;
-        stats.bytesSent += bytes;
     }
 }

@@ -35,6 +35,9 @@ final class ConnectionRoom implements ClientRoom, Holder {
     /// Tries the client's blocked command again; null unless that waits for memory.
     private @Nullable Runnable retry;
 
+    /// The same, from its turn for memory until the connection runs.
+    private @Nullable Runnable dueRetry;
+
     /// The reply to a blocked command that is not queued yet.
     private long answerBytes;
 
@@ -67,7 +70,7 @@ final class ConnectionRoom implements ClientRoom, Holder {
     }
 
     void limitReading() {
-        connection.limitReading();
+        connection.reads().update();
     }
 
     // Commands
@@ -124,18 +127,21 @@ final class ConnectionRoom implements ClientRoom, Holder {
         ran();
     }
 
-    /// Tries again what the client has waited for.
+    /// Makes the client ready to try again what it has waited for.
     void resume() {
-        Runnable task = retry;
-        if (task != null) {
-            retry = null;
-            task.run();
-            return;
-        }
-        if (isHeld()) {
-            client().unblock(ClientWait.Kind.MEMORY);
-        }
+        dueRetry = retry;
+        retry = null;
+        client().unblock(ClientWait.Kind.MEMORY);
         connection.resume();
+    }
+
+    /// Tries the client's blocked command again, if its turn for memory has come.
+    void retryIfDue() {
+        Runnable task = dueRetry;
+        if (task != null) {
+            dueRetry = null;
+            task.run();
+        }
     }
 
     // Replies
@@ -234,7 +240,7 @@ final class ConnectionRoom implements ClientRoom, Holder {
 
     /// {@return whether the buffer of the client's requests may have this size} A client whose request can never fit is disconnected.
     boolean mayKeepRequests(long bytes) {
-        long moreBytes = RequestRoom.growthBytes(connection.keptBytes(), bytes);
+        long moreBytes = RequestRoom.growthBytes(connection.input().capacity(), bytes);
         Answer answer = askForInput(bytes + client().transaction().memoryBytes(), moreBytes);
         if (answer == Answer.REFUSE) {
             memory.evict(client(), "its request does not fit");
@@ -263,7 +269,7 @@ final class ConnectionRoom implements ClientRoom, Holder {
     }
 
     private long inputBytes() {
-        return connection.keptBytes() + client().transaction().memoryBytes();
+        return connection.input().capacity() + client().transaction().memoryBytes();
     }
 
     // What the queue sees
@@ -282,7 +288,7 @@ final class ConnectionRoom implements ClientRoom, Holder {
     public long messageBytes() {
         pushedBytes = pushedBytes == 0 ? 0 : Math.min(pushedBytes, connection.outputBufferBytes());
         // The client is not behind on messages that the node holds back.
-        long offeredBytes = pushedBytes - connection.heldMessageBytes();
+        long offeredBytes = pushedBytes - connection.output().heldMessageBytes();
         return offeredBytes <= 0 ? 0 : Math.min(offeredBytes, unreadBytes());
     }
 

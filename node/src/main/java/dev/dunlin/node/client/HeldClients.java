@@ -4,7 +4,6 @@ package dev.dunlin.node.client;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.link.ClientWait;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 
 /// Clients whose next command may not run yet, for example because writes are paused, or because the node must first make
@@ -15,7 +14,7 @@ import java.util.Set;
 /// a short wait.
 ///
 /// Thread: owned by the node's loop.
-public final class HeldClients {
+final class HeldClients {
     private final Set<Client> clients = new LinkedHashSet<>();
 
     void hold(Client client) {
@@ -24,16 +23,16 @@ public final class HeldClients {
         }
     }
 
-    /// Tries them again; those that still may not run are held again.
-    public void retry() {
+    /// Makes them ready; those that still may not run will be held again. {@return whether there were any}
+    boolean release() {
         if (clients.isEmpty()) {
-            return;
+            return false;
         }
-        List<Client> all = List.copyOf(clients);
-        clients.clear();
-        for (Client client : all) {
+        for (Client client : clients) {
             client.unblock(ClientWait.Kind.HELD);
             client.link().resume();
         }
+        clients.clear();
+        return true;
     }
 }

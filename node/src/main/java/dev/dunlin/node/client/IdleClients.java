@@ -4,6 +4,7 @@ package dev.dunlin.node.client;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.ExpiryHolds;
 import dev.dunlin.node.command.Monitors;
+import dev.dunlin.node.command.link.CloseReason;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;
 import java.util.List;
@@ -40,7 +41,7 @@ public final class IdleClients {
             if (client.link() instanceof ClientConnection connection
                     && !mayBeIdle(client)
                     && connection.idleMs() > timeoutMs) {
-                connection.close();
+                connection.close(CloseReason.IDLE_TIMEOUT);
             }
         }
     }

@@ -3,7 +3,7 @@ package dev.dunlin.node.client;
 
 import dev.dunlin.node.durability.ReplyBarrier;
 import dev.dunlin.node.durability.ReplyBarrier.Decision;
-import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.loop.TurnLoop;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
@@ -19,14 +19,14 @@ final class LongGets {
     private static final int PIECES = 3;
     private static final int PIECE_BYTES = 2 * Long.BYTES;
 
-    private final NodeLoop loop;
+    private final TurnLoop loop;
     private final ReplyBarrier barrier;
     private final BooleanSupplier logIsPublished;
     private final ByteBuf pieces =
             Unpooled.wrappedBuffer(ByteBuffer.allocateDirect(PIECES * PIECE_BYTES));
 
     /// @param logIsPublished whether replicas and the file were given all writes so far
-    LongGets(NodeLoop loop, ReplyBarrier barrier, BooleanSupplier logIsPublished) {
+    LongGets(TurnLoop loop, ReplyBarrier barrier, BooleanSupplier logIsPublished) {
         this.loop = loop;
         this.barrier = barrier;
         this.logIsPublished = logIsPublished;
@@ -37,7 +37,7 @@ final class LongGets {
     /// @param dependence see [ReplyBarrier#dependence]
     boolean maySend(ClientConnection connection, boolean underLease, long dependence) {
         if (connection.client().wantsNoReply()
-                || !connection.replies().maySendAhead()
+                || !connection.output().maySendAhead()
                 || !logIsPublished.getAsBoolean()) {
             return false;
         }
@@ -55,7 +55,7 @@ final class LongGets {
         piece(0, header, headerBytes);
         piece(1, value, valueBytes);
         piece(2, header + headerBytes - 2, 2);
-        return connection.replies().sendAhead(pieces.memoryAddress(), PIECES);
+        return connection.output().sendAhead(pieces.memoryAddress(), PIECES);
     }
 
     private void piece(int index, long address, long bytes) {

@@ -3,7 +3,6 @@ package dev.dunlin.node.client;
 
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.link.PortKind;
-import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;
@@ -81,11 +80,9 @@ public final class RespServer implements AutoCloseable {
             Transport transport,
             Settings settings,
             Network network,
-            ClientRegistry registry,
-            CommandProcessor processor,
-            KeyspaceStats stats) {
+            ClientParts parts) {
         this.loop = loop;
-        this.pressure = processor.pressure();
+        this.pressure = parts.pressure;
         this.transport = transport;
         this.settings = settings;
         this.connections = new DefaultChannelGroup(loop.eventLoop());
@@ -93,8 +90,7 @@ public final class RespServer implements AutoCloseable {
         this.descriptors =
                 new FileDescriptors(
                         ProcessStats.fileDescriptorsMax(), ProcessStats.fileDescriptorsOpen());
-        this.admission =
-                new Admission(loop, settings, network, registry, processor, stats, descriptors);
+        this.admission = new Admission(settings, network, parts, descriptors);
         this.options =
                 new AcceptedOptions(transport, () -> settings.get(NetworkDirectives.TCP_KEEPALIVE));
         this.listeners =

@@ -23,9 +23,9 @@ final class SharedWrites {
     /// Null without TLS.
     private final @Nullable SlicedWrites slices;
 
-    SharedWrites(ClientSocket socket, SliceRules room) {
-        channel = socket.channel();
-        slices = socket.tls() == null ? null : new SlicedWrites(room);
+    SharedWrites(Channel channel, boolean usesTls, SliceRules room) {
+        this.channel = channel;
+        slices = usesTls ? new SlicedWrites(room) : null;
         if (slices != null) {
             channel.pipeline().addLast(slices);
         }

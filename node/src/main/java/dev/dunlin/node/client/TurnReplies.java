@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.client;
 
+import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.durability.ReplyBarrier;
-import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.loop.TurnLoop;
 import dev.dunlin.node.resp.ReplyWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /// Sends the replies of one turn of the loop together, after all readable sockets have been served.
 ///
@@ -27,16 +27,17 @@ public final class TurnReplies {
 
     private static final long LONG_REPLIES_BYTES = 8 << 10;
 
-    private final NodeLoop loop;
+    private final TurnLoop loop;
     private final ReplyBarrier barrier;
+    private final ReadyClients ready;
+    private final ClientMemory memory;
+    private final HeldClients heldClients;
+    private final KeyspaceStats stats;
     private final Runnable beforeSending;
-    private final Runnable afterSending;
     private List<ClientConnection> waiting = new ArrayList<>();
     private List<ClientConnection> sending = new ArrayList<>();
     private final HeldReplies<ClientConnection> held;
     private final Consumer<ClientConnection> onReleased = this::released;
-    private final LongSupplier heldMessageBytesMax;
-    private Runnable onPublishersMayGoOn = () -> {};
     private long sendAttempts;
     private final Runnable endTurn;
     private boolean scheduled;
@@ -48,20 +49,15 @@ public final class TurnReplies {
     private long longBytes;
 
     /// @param beforeSending hands the log to its readers
-    /// @param afterSending limits the memory of replies that could not be sent
-    /// @param heldMessageBytesMax see [#holdsPublishers]
-    public TurnReplies(
-            NodeLoop loop,
-            ReplyBarrier barrier,
-            Runnable beforeSending,
-            Runnable afterSending,
-            LongSupplier heldMessageBytesMax) {
-        this.held = new HeldReplies<>(barrier);
-        this.heldMessageBytesMax = heldMessageBytesMax;
-        this.loop = loop;
-        this.barrier = barrier;
+    TurnReplies(ClientParts parts, Runnable beforeSending) {
+        this.loop = parts.loop;
+        this.barrier = parts.barrier;
+        this.ready = parts.ready;
+        this.memory = parts.memory;
+        this.heldClients = parts.heldClients;
+        this.stats = parts.stats;
         this.beforeSending = beforeSending;
-        this.afterSending = afterSending;
+        this.held = new HeldReplies<>(barrier);
         this.endTurn = loop.reusable(this::endTurn);
     }
 
@@ -71,12 +67,12 @@ public final class TurnReplies {
 
     /// {@return whether so many messages wait for the barrier that commands which can cause more must wait}
     public boolean holdsPublishers() {
-        return held.messageBytes() > 0 && held.messageBytes() > heldMessageBytesMax.getAsLong();
+        return held.messageBytes() > 0 && held.messageBytes() > memory.heldMessageBytesMax();
     }
 
-    /// Sets what is called when [#holdsPublishers] has become false. It must not run commands in that call.
-    public void onPublishersMayGoOn(Runnable retry) {
-        onPublishersMayGoOn = retry;
+    /// A reply has to wait until the node is sure that it still is the primary.
+    void waitsForLease() {
+        stats.leaseWaits.begin(loop.steadyMs());
     }
 
     /// {@return how often connections were asked to send}
@@ -138,10 +134,12 @@ public final class TurnReplies {
     }
 
     private void endTurn() {
+        // What follows the end of a wait is sent together with its reply.
+        ready.run();
         scheduled = false;
         prepare();
         send();
-        afterSending.run();
+        memory.enforce();
     }
 
     private void prepare() {
@@ -154,12 +152,12 @@ public final class TurnReplies {
 
     /// {@return whether a queued reply would be lost if the node became a replica now}
     public boolean needLease() {
-        return held.needLease() || waiting.stream().anyMatch(ClientConnection::needsLease);
+        return held.needLease() || waiting.stream().anyMatch(due -> due.output().needsLease());
     }
 
     /// Tries again to send replies that could not be sent before.
     public void retry() {
-        if (held.count() > 0 && !scheduled) {
+        if (held.count() > 0 && !scheduled && !isSending) {
             send();
         }
     }
@@ -173,6 +171,7 @@ public final class TurnReplies {
     }
 
     private void released(ClientConnection connection) {
+        connection.output().released();
         waiting.add(connection);
     }
 
@@ -191,7 +190,7 @@ public final class TurnReplies {
         all.clear();
         isSending = false;
         if (heldPublishers && !holdsPublishers()) {
-            onPublishersMayGoOn.run();
+            var _ = heldClients.release();
         }
     }
 }

@@ -2,6 +2,7 @@
 package dev.dunlin.node.client;
 
 import dev.dunlin.clusterbus.transport.RareWarning;
+import dev.dunlin.node.command.link.CloseReason;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -36,7 +37,7 @@ final class UnauthenticatedBuffers {
                 full.about(
                         oldest.getKey().peerAddress(),
                         "unauthenticated clients use more than " + limitBytes + " bytes together");
-                oldest.getKey().close();
+                oldest.getKey().close(CloseReason.UNAUTHENTICATED);
             }
         }
     }

@@ -2,8 +2,9 @@
 /// The connections of clients: they read requests, run them in batches, and send each reply when
 /// that is allowed.
 ///
-/// Read [CommandProcessor] first, which turns received bytes into commands; then
-/// [ClientConnection], the socket of one client; then [TurnReplies], which sends all replies.
+/// Read [ClientConnection] first, with its [ClientInput] and [ClientOutput]; then [ReadyClients], where commands begin, and
+/// [CommandProcessor], which runs them; then [TurnReplies], which sends all replies. [ClientParts] connects these, and only [NettySocket]
+/// knows a connection's channel, so `ConnectionSimulationTest` runs all the rest (ADR 132).
 @NullMarked
 package dev.dunlin.node.client;
 

@@ -10,6 +10,7 @@ import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.link.ClientLink;
 import dev.dunlin.node.command.link.ClientWait;
+import dev.dunlin.node.command.link.CloseReason;
 import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.command.link.UnfinishedWork;
 import dev.dunlin.node.heap.HeapAccount;
@@ -211,7 +212,7 @@ public final class Client {
     /// Same as [#dismiss], but does not wait until the client has taken its replies.
     public void disconnect() {
         dismiss();
-        link.close();
+        link.close(CloseReason.ROLE_CHANGED);
     }
 
     boolean isDismissed() {

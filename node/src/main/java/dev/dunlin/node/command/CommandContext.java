@@ -8,6 +8,7 @@ import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.link.ClientLink;
+import dev.dunlin.node.command.link.CloseReason;
 import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.command.log.Effects;
 import dev.dunlin.node.command.stats.KeyspaceStats;
@@ -199,7 +200,7 @@ public final class CommandContext {
         if (other.equals(client) && runner().isRunning()) {
             other.closeAfterReplies();
         } else {
-            other.link().close();
+            other.link().close(CloseReason.KILLED);
         }
     }
 

@@ -7,6 +7,7 @@ import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.command.link.ClientRoom;
 import dev.dunlin.node.command.link.ClientWait;
+import dev.dunlin.node.command.link.CloseReason;
 import dev.dunlin.node.loop.BufferMemory;
 import dev.dunlin.node.loop.Timer;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -360,7 +361,7 @@ public final class KeyWaiters {
         } catch (RuntimeException | Error e) {
             // The next client must not get the part that was written.
             reply.finish(ByteBuf::release);
-            waiter.client.link().close();
+            waiter.client.link().close(CloseReason.INTERNAL_ERROR);
             throw e;
         } finally {
             trying = null;

@@ -7,6 +7,7 @@ import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.args.Secrets;
+import dev.dunlin.node.command.link.CloseReason;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.pubsub.Subscriber;
 import io.netty.buffer.ByteBuf;
@@ -100,7 +101,7 @@ public final class Monitors {
 
     private void disconnect(Client monitor) {
         clients.remove(monitor);
-        monitor.link().close();
+        monitor.link().close(CloseReason.OUT_OF_MEMORY);
     }
 
     private static void writeLine(

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /// (`ArchitectureTest`).
 ///
 /// Thread: each method says whether other threads may call it.
-public final class NodeLoop {
+public final class NodeLoop implements TurnLoop {
     private static final Logger LOG = LoggerFactory.getLogger(NodeLoop.class);
 
     /// How often periodic work runs, and so how precisely a pause is noticed.
@@ -96,6 +96,7 @@ public final class NodeLoop {
     /// the node's data and everything it answers may be wrong. On the loop.
     ///
     /// @return whether the node ends; if not, only the work that failed is lost
+    @Override
     public boolean endsNode(Throwable cause) {
         if (!Invariant.isBroken(cause)) {
             return false;
@@ -110,6 +111,7 @@ public final class NodeLoop {
 
     /// {@return `task` in a form that [#submit] takes without allocating anything, for work that is
     /// submitted repeatedly}
+    @Override
     public Runnable reusable(Runnable task) {
         return new Guarded(this, task);
     }
@@ -129,6 +131,7 @@ public final class NodeLoop {
     }
 
     /// Runs `task` on the loop as soon as possible. Any thread.
+    @Override
     public void submit(Runnable task) {
         eventLoop.execute(guarded(task));
     }
@@ -182,6 +185,7 @@ public final class NodeLoop {
     }
 
     /// Same, in any unit.
+    @Override
     public Timer timer(long delay, TimeUnit unit, Runnable task) {
         var due =
                 eventLoop.schedule(
@@ -216,11 +220,13 @@ public final class NodeLoop {
     }
 
     /// {@return whether a task is running, and not the handler of a socket; on the loop} Only a task may call [#serveSockets].
+    @Override
     public boolean isInTask() {
         return tasks > 0;
     }
 
     /// Serves the sockets in the middle of a long task. On the loop.
+    @Override
     public void serveSockets() {
         Invariant.check(isInTask(), "the handler of the sockets is not running");
         if (eventLoop instanceof SocketLoop sockets) {
@@ -240,6 +246,11 @@ public final class NodeLoop {
         return eventLoop instanceof SocketLoop sockets ? sockets.turns() : 0;
     }
 
+    @Override
+    public boolean isEnding() {
+        return eventLoop.isShuttingDown();
+    }
+
     public EventLoop eventLoop() {
         return eventLoop;
     }
@@ -247,6 +258,7 @@ public final class NodeLoop {
     /// Starts a turn: reads the clocks. On the loop.
     ///
     /// @return how many milliseconds ago the previous turn started
+    @Override
     public long turn() {
         long ns = System.nanoTime();
         long pausedMs = (ns - lastTurnNs) / 1_000_000;
@@ -262,6 +274,7 @@ public final class NodeLoop {
     }
 
     /// {@return the monotonic clock at the start of this turn; on the loop}
+    @Override
     public long turnNs() {
         return lastTurnNs;
     }
@@ -286,11 +299,13 @@ public final class NodeLoop {
     }
 
     /// {@return milliseconds of [#clock] at the start of this turn, for durations and deadlines; on the loop}
+    @Override
     public long steadyMs() {
         return steadyMs;
     }
 
     /// {@return Unix time in milliseconds at the start of this turn, for dates only; on the loop}
+    @Override
     public long unixMs() {
         return unixMs;
     }

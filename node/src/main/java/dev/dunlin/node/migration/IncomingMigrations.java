@@ -15,6 +15,7 @@ import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.SlotMigrations;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.link.ClientWait;
+import dev.dunlin.node.command.link.CloseReason;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;
@@ -394,7 +395,7 @@ final class IncomingMigrations {
                 receiver.progress(loop.steadyMs());
                 refusedForMemory.add(receiver.client());
                 if (receiver.client().link().queryBufferBytes() > LONG_VALUE_BYTES) {
-                    loop.submit(receiver.client().link()::close);
+                    loop.submit(() -> receiver.client().link().close(CloseReason.OUT_OF_MEMORY));
                 }
             }
         }

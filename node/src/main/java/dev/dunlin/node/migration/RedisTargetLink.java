@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 
 import dev.dunlin.node.command.Client;
+import dev.dunlin.node.command.link.CloseReason;
 import dev.dunlin.node.loop.NodeLoop;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -108,9 +109,10 @@ final class RedisTargetLink implements MigrationLink {
     @Override
     public void close() {
         closed = true;
-        loop.submit(main.link()::close);
+        loop.submit(() -> main.link().close(CloseReason.MIGRATION_ENDED));
         if (snapshot != null) {
-            loop.submit(snapshot.link()::close);
+            Client second = snapshot;
+            loop.submit(() -> second.link().close(CloseReason.MIGRATION_ENDED));
         }
     }
 }

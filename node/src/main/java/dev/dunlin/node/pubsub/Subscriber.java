@@ -24,7 +24,8 @@ public final class Subscriber {
         /// Sends what `messages` writes, together with the client's other replies.
         void send(Consumer<ReplyWriter> messages);
 
-        void close();
+        /// Closes it, because there is no memory for its messages.
+        void closeForMemory();
     }
 
     /// About what a subscription takes of the Java heap besides its name.
@@ -220,6 +221,6 @@ public final class Subscriber {
     }
 
     void close() {
-        outlet.close();
+        outlet.closeForMemory();
     }
 }

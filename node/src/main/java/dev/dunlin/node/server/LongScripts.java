@@ -5,6 +5,7 @@ import dev.dunlin.node.client.ClientRegistry;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.cluster.ScriptLimitRules;
 import dev.dunlin.node.command.Client;
+import dev.dunlin.node.command.link.CloseReason;
 import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
@@ -81,7 +82,7 @@ final class LongScripts {
         for (Client client : List.copyOf(clients.all())) {
             if (client.seesStandalone()
                     || (client.port() == PortKind.SENTINEL && client.isSubscribed())) {
-                client.link().close();
+                client.link().close(CloseReason.ROLE_CHANGED);
             }
         }
     }

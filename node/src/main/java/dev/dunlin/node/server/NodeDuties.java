@@ -64,7 +64,7 @@ final class NodeDuties {
                 .add("defragmentation", parts.defragmentation::tick)
                 .add("the memory budget", parts.memory::tick)
                 .add("clients' memory", parts.clientMemory::tick)
-                .add("clients that wait for memory", parts.backPressure::tick)
+                .add("clients that wait for memory", parts.connections.pressure()::tick)
                 .add("expiry", parts.expiryAndReclaim::tick)
                 .add("key sizes", parts.context.keySizes()::tick)
                 .add("the audit log", () -> parts.auditLog.tick(parts.loop.steadyMs()))

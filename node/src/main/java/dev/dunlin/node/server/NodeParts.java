@@ -7,15 +7,11 @@ import dev.dunlin.node.audit.AuditLog;
 import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.backup.NodeRecords;
 import dev.dunlin.node.backup.StateFiles;
-import dev.dunlin.node.client.BackPressure;
-import dev.dunlin.node.client.BusyClients;
 import dev.dunlin.node.client.ClientMemory;
+import dev.dunlin.node.client.ClientParts;
 import dev.dunlin.node.client.ClientRegistry;
-import dev.dunlin.node.client.CommandProcessor;
-import dev.dunlin.node.client.HeldClients;
 import dev.dunlin.node.client.HotSettings;
 import dev.dunlin.node.client.RespServer;
-import dev.dunlin.node.client.TurnReplies;
 import dev.dunlin.node.cluster.ShutdownFailover;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandContext;
@@ -67,7 +63,6 @@ import dev.dunlin.node.relay.PrimaryPort;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.replication.ReplicationConfig;
 import dev.dunlin.node.replication.ReplicationLog;
-import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.restart.RestartProbe;
 import dev.dunlin.node.sentinel.Sentinel;
 import dev.dunlin.node.stored.ConfigurationStore;
@@ -147,6 +142,7 @@ final class NodeParts {
     final LibraryWriter libraryWriter;
 
     // Memory
+    private final BufferShares shares = BufferShares.ofProcess();
     final MemoryAccount memory;
     final ExpiryAndReclaim expiryAndReclaim;
     final ClientMemory clientMemory;
@@ -171,17 +167,14 @@ final class NodeParts {
     final boolean hasData;
 
     // Clients
-    final HeldClients heldClients = new HeldClients();
     final Retries retries = new Retries();
     final ClientRegistry clients;
     final Network network;
     final RestartProbe restartProbe;
-    final BusyClients busyClients;
-    final BackPressure backPressure;
+    final ClientParts connections;
     final RespServer server;
     final PrimaryPort primaryPort;
     final Sentinel sentinel;
-    final TurnReplies replies;
 
     // Health and shutdown
     final NodeHealth health;
@@ -273,7 +266,7 @@ final class NodeParts {
         memory =
                 new MemoryAccount(
                         MemoryBudget.ofProcess(),
-                        BufferShares.ofProcess().clientBytes(),
+                        shares.clientBytes(),
                         keyspace.allocator()::residentBytes);
         memory.count(log::memoryBytes);
         memory.countHeap(heap::bytes);
@@ -355,18 +348,8 @@ final class NodeParts {
         dataSet.watch(appendOnly, inSync);
 
         var barrier = new ReplyBarrier(guards, appendOnly, inSync, log::effectsOffset);
-        replies =
-                new TurnReplies(
-                        loop,
-                        barrier,
-                        commitBatcher::endOfTurn,
-                        clientMemory::enforce,
-                        clientMemory::heldMessageBytesMax);
-        replies.onPublishersMayGoOn(() -> offer(heldClients::retry));
-        retries.add(replies::retry);
-        busyClients = new BusyClients(loop, runner, newArgs(), hotSettings, replies, clientMemory);
-        backPressure = new BackPressure(loop, clients, clientMemory, stats);
-        CommandProcessor processor = newProcessor(barrier);
+        connections = newConnections(barrier);
+        retries.add(connections.replies()::retry);
 
         DataFiles.createDirectories(Path.of(settings.get(Directives.DIR)));
         startUp = newStartUp();
@@ -379,7 +362,7 @@ final class NodeParts {
         shutdown = newShutdown(onShutDown, stop);
         stallWatch = new StallWatch(StallWatch.POLL_MS, loop::idleMs, persistence::savedBytes);
 
-        server = new RespServer(loop, transport, settings, network, clients, processor, stats);
+        server = new RespServer(loop, transport, settings, network, connections);
         undo.addFirst(server::close);
         primaryPort =
                 new PrimaryPort(
@@ -397,7 +380,7 @@ final class NodeParts {
         sentinel = new Sentinel(loop, settings, network::toPeer, pubSub, this::newPubSub);
         server.sentinelAnswers(() -> sentinel.answers(membership.member()));
         retries.add(() -> sentinel.update(membership.member()));
-        retries.add(heldClients::retry);
+        retries.add(connections::retryCommands);
         health = new NodeHealth(longScripts::stalledMs, keyspace.feed()::refusesWrites);
         http = Endpoints.open(transport, loop, context, health, network::certificates);
         if (http != null) {
@@ -425,10 +408,7 @@ final class NodeParts {
     }
 
     private PubSub newPubSub() {
-        return new PubSub(
-                loop::submit,
-                PooledByteBufAllocator.DEFAULT,
-                BufferShares.ofProcess().clientBytes() / 2);
+        return new PubSub(loop::submit, PooledByteBufAllocator.DEFAULT, shares.clientBytes() / 2);
     }
 
     private Tracking newTracking() {
@@ -514,7 +494,7 @@ final class NodeParts {
                 context,
                 clients,
                 guards,
-                heldClients,
+                connections::retryCommands,
                 migrator,
                 slotMigrator,
                 primaryPort,
@@ -572,7 +552,7 @@ final class NodeParts {
     }
 
     private ClientMemory newClientMemory() {
-        return new ClientMemory(clients, settings, memory, stats, loop::steadyMs, heap);
+        return new ClientMemory(clients, settings, shares, memory, stats, loop::steadyMs, heap);
     }
 
     private MemoryLimit newMemoryLimit() {
@@ -603,7 +583,7 @@ final class NodeParts {
                 changeFeed,
                 new FileRepair(loadProgress.files(), refuse),
                 records.dataTime(),
-                () -> replies.needLease(),
+                () -> connections.replies().needLease(),
                 dataSet::flush,
                 retries,
                 stop);
@@ -634,21 +614,19 @@ final class NodeParts {
                 retries);
     }
 
-    private CommandProcessor newProcessor(ReplyBarrier barrier) {
-        return new CommandProcessor(
+    private ClientParts newConnections(ReplyBarrier barrier) {
+        return new ClientParts(
                 loop,
+                hotSettings,
+                shares,
+                clients,
+                clientMemory,
                 commands,
                 runner,
-                newArgs(),
-                stats,
-                hotSettings,
-                new ReplyWriter(PooledByteBufAllocator.DEFAULT),
-                heldClients,
-                replies,
-                barrier,
-                clientMemory,
-                backPressure,
-                busyClients);
+                new ClientParts.Log(
+                        barrier,
+                        commitBatcher::endOfTurn,
+                        () -> log.publishedOffset() == log.offset()));
     }
 
     private StartUp newStartUp() {

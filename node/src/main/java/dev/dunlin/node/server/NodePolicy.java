@@ -154,7 +154,7 @@ final class NodePolicy implements NodeState, PrimaryPort.Host {
 
     @Override
     public boolean holdsPublishers() {
-        return parts.replies.holdsPublishers();
+        return parts.connections.replies().holdsPublishers();
     }
 
     @Override

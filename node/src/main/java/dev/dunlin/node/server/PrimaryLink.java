@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.node.command.link.CloseReason;
 import dev.dunlin.node.command.link.NoLink;
 import dev.dunlin.node.replication.Replication;
 import io.netty.util.NetUtil;
@@ -33,7 +34,7 @@ final class PrimaryLink extends NoLink {
     }
 
     @Override
-    public void close() {
+    public void close(CloseReason reason) {
         replication.asReplica().dropLink();
     }
 }

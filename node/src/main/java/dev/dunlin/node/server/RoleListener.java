@@ -2,7 +2,6 @@
 package dev.dunlin.node.server;
 
 import dev.dunlin.node.client.ClientRegistry;
-import dev.dunlin.node.client.HeldClients;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.loop.NodeLoop;
@@ -26,7 +25,7 @@ record RoleListener(
         CommandContext context,
         ClientRegistry clients,
         NodeGuards guards,
-        HeldClients heldClients,
+        Runnable retryHeld,
         KeyMigrator migrator,
         SlotMigrator slotMigrator,
         PrimaryPort primaryPort,
@@ -66,7 +65,7 @@ record RoleListener(
         guards.pauseWrites(paused ? Long.MAX_VALUE : 0);
         if (!paused) {
             // Not in the middle of a batch of commands.
-            loop.submit(heldClients::retry);
+            loop.submit(retryHeld);
         }
     }
 

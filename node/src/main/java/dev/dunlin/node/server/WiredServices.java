@@ -85,13 +85,13 @@ final class WiredServices implements NodeServices {
     public void serveOthers() {
         // As in Redis, a script that is over the busy threshold sees changes of the cluster.
         parts.guards.releaseState();
-        parts.busyClients.serve();
+        parts.connections.busy().serve();
         parts.longScripts.releaseClients();
     }
 
     @Override
     public void othersServed() {
-        parts.busyClients.end();
+        parts.connections.busy().end();
     }
 
     @Override

@@ -432,8 +432,8 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     }
 
     @Override
-    public Client client(long id) {
-        return clients().stream().filter(each -> each.id() == id).findFirst().orElse(null);
+    public @Nullable Client client(long id) {
+        return clients.stream().filter(client -> client.id() == id).findFirst().orElse(null);
     }
 
     @Override

@@ -98,7 +98,7 @@ class WaitingMessagesTest {
         }
 
         @Override
-        public void close() {
+        public void closeForMemory() {
             throw new AssertionError("the subscriber was closed");
         }
     }

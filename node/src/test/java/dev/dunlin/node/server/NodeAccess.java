@@ -18,7 +18,7 @@ public final class NodeAccess {
 
     /// {@return how often the node has asked a connection to send its replies}
     public static long sendAttempts(Node node) {
-        return onLoop(node, _ -> node.parts().replies.sendAttempts());
+        return onLoop(node, _ -> node.parts().connections.replies().sendAttempts());
     }
 
     /// Runs `task` on the node's loop, between two commands, and waits for its result.

@@ -34,7 +34,7 @@ public interface ClientLink extends Subscriber.Outlet {
     @Override
     void send(Consumer<ReplyWriter> reply);
 
-    /// Ends a blocked command with this reply, then runs the commands that the client has sent meanwhile. While a batch of
+    /// Ends a blocked command with this reply, and then calls [#resume]. While a batch of
     /// commands is running, this happens only after that batch.
     void endWait(Consumer<ReplyWriter> reply);
 
@@ -51,12 +51,11 @@ public interface ClientLink extends Subscriber.Outlet {
     /// {@return what gives the client memory}
     ClientRoom room();
 
-    /// Runs the commands that came in while the client was blocked.
+    /// Makes the client ready after a wait. The commands that it has sent meanwhile run later, never in this call.
     void resume();
 
     /// Closes the connection, dropping what was not sent yet.
-    @Override
-    void close();
+    void close(CloseReason reason);
 
     /// Closes the connection if more is waiting to be sent than
     /// `client-output-buffer-limit normal` allows. Does nothing for a replica.

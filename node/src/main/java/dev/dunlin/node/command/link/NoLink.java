@@ -60,7 +60,12 @@ public class NoLink implements ClientLink {
     public void resume() {}
 
     @Override
-    public void close() {}
+    public void close(CloseReason reason) {}
+
+    @Override
+    public void closeForMemory() {
+        close(CloseReason.OUT_OF_MEMORY);
+    }
 
     @Override
     public void limitOutput() {}

@@ -2,7 +2,7 @@
 package dev.dunlin.node.client;
 
 import dev.dunlin.formats.memory.Memory;
-import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.loop.TurnLoop;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
@@ -10,7 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Runs the commands that were received in one turn of the loop, after all readable sockets have been read.
+/// The connections that have something to run: they have received requests, or a wait of theirs has ended. Commands of clients begin
+/// only here, and never while another is running. [BusyClients] is the one exception.
 ///
 /// ```
 /// turn:  read a | read b | read c | parse a b c, touch their memory, run a b c | log to its readers | send a, send b, send c
@@ -23,8 +24,8 @@ import java.util.function.Consumer;
 /// those that came before it. A script can only run in a task, so it and all later reads of the turn are deferred to that.
 ///
 /// Thread: owned by the node's loop.
-final class TurnReads {
-    /// What [#copy] returns for a long read, or when the buffer is full.
+final class ReadyClients {
+    /// What [#copy] returns for a long read, when the buffer is full, or while commands are running.
     static final long NO_ROOM = 0;
 
     /// A read of more bytes than this is a pipeline, and large enough for a batch of its own.
@@ -44,17 +45,20 @@ final class TurnReads {
     private boolean scheduled;
     private boolean isRunning;
 
+    /// Whether a slow script is serving the sockets. It may have come from the primary, and not from here.
+    private boolean isSuspended;
+
     /// Whether a script waits for the task.
     private boolean deferring;
 
-    private final NodeLoop loop;
+    private final TurnLoop loop;
     private final Consumer<List<ClientConnection>> processor;
     private final Runnable run;
     private List<ClientConnection> waiting = new ArrayList<>();
     private List<ClientConnection> running = new ArrayList<>();
 
     /// @param processor runs what the connections have received
-    TurnReads(NodeLoop loop, Consumer<List<ClientConnection>> processor) {
+    ReadyClients(TurnLoop loop, Consumer<List<ClientConnection>> processor) {
         this.loop = loop;
         this.processor = processor;
         this.run = loop.reusable(this::runInTask);
@@ -66,7 +70,9 @@ final class TurnReads {
 
     /// {@return the address of a copy that is valid until the connections of [#add] have run, or [#NO_ROOM]}
     long copy(long address, int count) {
-        if (count > (waiting.isEmpty() ? FIRST_READ_BYTES_MAX : READ_BYTES_MAX)) {
+        if (count > (waiting.isEmpty() ? FIRST_READ_BYTES_MAX : READ_BYTES_MAX)
+                || isRunning
+                || isSuspended) {
             return NO_ROOM;
         }
         if (count > bytes.capacity() - usedBytes) {
@@ -79,7 +85,7 @@ final class TurnReads {
         return copy;
     }
 
-    /// Remembers a connection with received bytes that were not parsed yet.
+    /// Adds a connection. It must not be added again before it has been taken.
     void add(ClientConnection connection) {
         if (!scheduled) {
             scheduled = true;
@@ -88,11 +94,8 @@ final class TurnReads {
         waiting.add(connection);
     }
 
-    /// Runs what was read earlier in this turn, as far as that is possible now.
-    void runEarlier() {
-        if (!waiting.isEmpty() && !deferring && !isRunning) {
-            run();
-        }
+    void suspend(boolean suspended) {
+        isSuspended = suspended;
     }
 
     /// Notes that the next command is a script, which has to wait for the task. Its connection must be added.
@@ -107,11 +110,22 @@ final class TurnReads {
 
     private void runInTask() {
         scheduled = false;
-        deferring = false;
         run();
     }
 
-    private void run() {
+    private boolean mayRun() {
+        if (isRunning || isSuspended || (deferring && !loop.isInTask())) {
+            return false;
+        }
+        deferring = false;
+        return true;
+    }
+
+    /// Runs the connections that are ready, if that is possible now. Otherwise the task does it.
+    void run() {
+        if (waiting.isEmpty() || !mayRun()) {
+            return;
+        }
         List<ClientConnection> all = waiting;
         waiting = running;
         running = all;
@@ -122,12 +136,25 @@ final class TurnReads {
             isRunning = false;
             all.clear();
         }
-        if (waiting.isEmpty()) {
-            usedBytes = 0;
-            if (wasFull && bytes.capacity() < BYTES_MAX) {
-                bytes = allocate(2 * bytes.capacity());
-            }
-            wasFull = false;
+        // Each connection has run or kept what it had borrowed.
+        usedBytes = 0;
+        if (wasFull && bytes.capacity() < BYTES_MAX) {
+            bytes = allocate(2 * bytes.capacity());
         }
+        wasFull = false;
+    }
+
+    /// Runs a connection whose bytes are still in the receive buffer. {@return false if that is not possible now}
+    boolean runAlone(ClientConnection connection) {
+        if (!mayRun()) {
+            return false;
+        }
+        isRunning = true;
+        try {
+            connection.run();
+        } finally {
+            isRunning = false;
+        }
+        return true;
     }
 }
