@@ -61,7 +61,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Everything that is needed to run commands, without sockets and with its own clock. Closing it checks
 /// that no native memory has leaked.
-public final class CommandHarness implements AutoCloseable, NodeServices {
+@SuppressWarnings("this-escape") // A subclass sets its fields before it calls the constructor.
+public class CommandHarness implements AutoCloseable, NodeServices {
     static final int DATABASES = 4;
 
     /// Every harness starts at this instant, so two of them give the same replies. A test with a real server sets the real time.
@@ -84,7 +85,7 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
 
     private final HeapAccount heap = HeapAccount.ofNode();
     private final Tracking tracking = new Tracking(Runnable::run, heap);
-    private final CommandTable table = new CommandTable(Families.all());
+    private final CommandTable table;
     private final KeyspaceStats stats = new KeyspaceStats();
     private final Settings settings = new Settings();
     private final HeldSlots heldSlots = noHeldSlots(settings);
@@ -122,11 +123,21 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
 
     private CommandHarness(boolean cluster, Allocator allocator, boolean logs, int databases) {
         this.cluster = cluster;
+        table = new CommandTable(Families.all());
         settings.set(Directives.ENABLE_DEBUG_COMMAND, "yes");
         keyspace = new Keyspace(allocator, databases, cluster ? KeySlot.COUNT : 1, 42);
         context = CommandContext.create(keyspace, this);
         WriteLog target = logs ? new Recorder() : WriteLog.NONE;
         runner = new CommandRunner(table, context, new OpenGuards(), target);
+    }
+
+    /// For a subclass that has connections and commands of its own.
+    protected CommandHarness(CommandTable table, Guards guards, WriteLog log) {
+        this.cluster = false;
+        this.table = table;
+        keyspace = new Keyspace(SlabAllocator.create(), 1, 1, 42);
+        context = CommandContext.create(keyspace, this);
+        runner = new CommandRunner(table, context, guards, log);
     }
 
     /// Lets every command run.
