@@ -53,7 +53,9 @@ public final class DisconnectRules {
         // A part at each tick, because that may be enough.
         chosen.chooseStuck(chosen.takenBytes - chosen.rules.reserveBytes());
         long quickWaitMs =
-                blocked.quick.isEmpty() ? 0 : meter.nowMs() - blocked.quick.getFirst().waitsSinceMs();
+                blocked.quick.isEmpty()
+                        ? 0
+                        : meter.nowMs() - blocked.quick.getFirst().waitsSinceMs();
         if (quickWaitMs > WAIT_MS_MAX) {
             chosen.chooseSubscribersInReserve();
         }

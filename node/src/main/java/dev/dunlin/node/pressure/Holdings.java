@@ -8,7 +8,8 @@ package dev.dunlin.node.pressure;
 /// @param messageBytes output that was not asked for. More of it may follow for ever.
 /// @param unaskedBytes the beginnings of requests whose clients wait
 record Holdings(long freeingBytes, long overtakingBytes, long messageBytes, long unaskedBytes) {
-    static Holdings of(Iterable<QueuePlace> places, Overtakers overtakers) {
+    /// @param smallBytes what any client may hold
+    static Holdings of(Iterable<QueuePlace> places, Overtakers overtakers, long smallBytes) {
         long freeingBytes = 0;
         long overtakingBytes = 0;
         long messageBytes = 0;
@@ -16,10 +17,10 @@ record Holdings(long freeingBytes, long overtakingBytes, long messageBytes, long
         for (QueuePlace place : places) {
             messageBytes += place.holder().messageBytes();
             if (overtakers.contains(place)) {
-                overtakingBytes += freeingBytes(place);
+                overtakingBytes += freeingBytes(place, smallBytes);
                 continue;
             }
-            freeingBytes += freeingBytes(place);
+            freeingBytes += freeingBytes(place, smallBytes);
             if (place.demand() != null && place.inputBytes() == 0 && place.backlogBytes() == 0) {
                 unaskedBytes += place.holder().bufferBytes();
             }
@@ -27,7 +28,7 @@ record Holdings(long freeingBytes, long overtakingBytes, long messageBytes, long
         return new Holdings(freeingBytes, overtakingBytes, messageBytes, unaskedBytes);
     }
 
-    private static long freeingBytes(QueuePlace place) {
+    private static long freeingBytes(QueuePlace place, long smallBytes) {
         if (place.demand() != null
                 && (place.backlogBytes() > 0
                         || place.holder().stuckMs() >= QueuePlace.NOT_READING_MS_MIN)) {
@@ -35,6 +36,12 @@ record Holdings(long freeingBytes, long overtakingBytes, long messageBytes, long
             return 0;
         }
         long replyBytes = place.holder().unreadBytes() - place.holder().messageBytes();
+        if (replyBytes > 0
+                && place.holder().bufferBytes() <= smallBytes
+                && place.holder().stuckMs() > DisconnectRules.STUCK_MS_MAX) {
+            // It is too small to be disconnected, so waiting for it might never end.
+            return 0;
+        }
         boolean sends =
                 place.inputBytes() > 0
                         && place.demand() == null

@@ -18,6 +18,9 @@ final class MemoryStallRules {
     /// The log or a snapshot may return memory within this time. After it, what does not fit is refused.
     static final long STALLED_MS_MAX = 10_000;
 
+    /// What clients have just freed is missing from the room until a tick has returned it to the system.
+    private static final long RETURN_MS = 300;
+
     private static final long NOT_STALLED = -1;
 
     private static final Comparator<QueuePlace> MOST_INPUT_FIRST =
@@ -82,7 +85,7 @@ final class MemoryStallRules {
             ended();
             return Relief.NONE;
         }
-        holdings = Holdings.of(meter.places(), overtakers);
+        holdings = Holdings.of(meter.places(), overtakers, meter.unaskedBytes());
         PressureRules rules = meter.rules(0, 0);
         if (holdings.freeingBytes() > rules.negligibleBytes()) {
             ended();
@@ -133,6 +136,7 @@ final class MemoryStallRules {
         boolean neverFits =
                 blocked.missingBytes > rules.takenBytes() - refused.holder().bufferBytes()
                         && rules.hasMostOfItsRoom()
+                        && (rules.hasAllOfItsRoom() || blocked.stalledMs > RETURN_MS)
                         && refused.backlogBytes() == 0;
         if (!neverFits && blocked.stalledMs <= STALLED_MS_MAX) {
             return Relief.NONE;
@@ -155,7 +159,10 @@ final class MemoryStallRules {
         QueuePlace largest = Collections.min(waiting, MOST_INPUT_FIRST);
         boolean othersMayGrow =
                 meter.nowMs() - largest.waitsSinceMs() > STALLED_MS_MAX / 2
-                        && missingBytes(largest, requireNonNull(largest.demand()), meter.rules(0, 0))
+                        && missingBytes(
+                                        largest,
+                                        requireNonNull(largest.demand()),
+                                        meter.rules(0, 0))
                                 > holdings.messageBytes();
         List<QueuePlace> candidates = new ArrayList<>();
         QueuePlace first = waiting.getFirst();

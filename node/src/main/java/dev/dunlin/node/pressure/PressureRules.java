@@ -110,6 +110,10 @@ public record PressureRules(
         return takenBytes - ownBytes <= roomBytes / 16;
     }
 
+    boolean hasAllOfItsRoom() {
+        return roomBytes >= roomBytesMax - negligibleBytes() / 4;
+    }
+
     /// {@return whether waiting for the log, snapshots and other nodes would gain little}
     boolean hasMostOfItsRoom() {
         return roomBytes >= roomBytesMax / 4 * 3;

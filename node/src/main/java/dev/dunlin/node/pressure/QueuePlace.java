@@ -105,7 +105,9 @@ public final class QueuePlace {
     /// @param shape see [ReplySizes#note]
     public boolean mayRunUnknown(long batchBytes, long shape) {
         PressureRules rules = meter.rules(batchBytes, 0);
-        long expectedBytes = queue.sizes().expectedBytes(shape);
+        // Waiting for more than there can be would last as long as others overtake.
+        long bytesMax = PressureRules.replyBytesMax(rules.roomBytesMax()) - rules.negligibleBytes();
+        long expectedBytes = Math.min(queue.sizes().expectedBytes(shape), bytesMax);
         // The size is a guess, so the command is never refused for it.
         return ask(Demand.of(Kind.RESERVE, batchBytes), rules) == Answer.GO
                 && (expectedBytes == 0
@@ -236,8 +238,7 @@ public final class QueuePlace {
 
     private Answer ask(Demand wanted, PressureRules rules) {
         Obstacle obstacle = queue.obstacle(this, wanted, rules);
-        if (obstacle == null
-                || (turn != Turn.USUAL && queue.fitsBeyondMark(this, wanted, rules))) {
+        if (obstacle == null || (turn != Turn.USUAL && queue.fitsBeyondMark(this, wanted, rules))) {
             boolean inOrder = obstacle != null || queue.isInOrder(this, wanted, rules);
             if (wanted.kind() == Kind.INPUT) {
                 takeTicket();
