@@ -174,7 +174,7 @@ class CompatibilityTest {
                             "`CANCEL` is Valkey's; it has the same reply for a running and a scheduled save; no child process is forked, and the log lines about saves and damaged files are Dunlin's own"),
                     Map.entry(
                             "client|list",
-                            "the fields `watch`, `io-thread`, `tot-net-in`, `tot-net-out`, `tot-cmds` and the statistics of Redis 8.8 are missing; `capa` is Valkey's"),
+                            "the fields `watch`, `io-thread` and the pipeline statistics of Redis 8.8 are missing; `capa` is Valkey's; [`wait` and `wait-ms`](../operate/troubleshooting.md#a-client-gets-no-reply) are Dunlin's; `tot-net-in` and `tot-net-out` leave out the replication stream"),
                     Map.entry(
                             "sort",
                             "an empty string and a number with leading spaces count as numbers, as in Redis 7; Redis 8.8 refuses them"),
