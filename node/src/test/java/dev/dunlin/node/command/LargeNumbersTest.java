@@ -72,7 +72,9 @@ class LargeNumbersTest {
         assertThat(call("SDIFFSTORE to k" + " none".repeat(50_000)).integer()).isEqualTo(50_000);
         assertThat(call("ZDIFFSTORE to 50001 k" + " none".repeat(50_000)).integer())
                 .isEqualTo(50_000);
-        assertThat(call("ZDIFF 50001 k" + " one".repeat(50_000)).text()).contains("too long");
+        assertThat(call("ZDIFFSTORE to 50001 k" + " one".repeat(50_000)).integer())
+                .isEqualTo(50_000);
+        assertThat(call("ZDIFF 50001 one" + " k".repeat(50_000)).text()).contains("too long");
     }
 
     @Test

@@ -30,6 +30,9 @@ final class SortedSetAlgebraCommands {
     private static final RespError NOT_A_WEIGHT = RespError.of("ERR weight value is not a float");
     private static final RespError NEGATIVE_LIMIT = RespError.of("ERR LIMIT can't be negative");
 
+    /// Copying a member into a union takes about as long as so many lookups.
+    private static final int LOOKUPS_PER_COPY = 4;
+
     private SortedSetAlgebraCommands() {}
 
     private enum Operation {
@@ -222,11 +225,6 @@ final class SortedSetAlgebraCommands {
             members += inputs.getLast().count;
         }
         WorkLimit.requireSteps(ctx, members);
-        if (operation == Operation.DIFFERENCE) {
-            // Each member of the first input is looked up in all others.
-            inputs.subList(1, count).removeIf(input -> input.count == 0);
-            WorkLimit.requireSteps(ctx, (double) inputs.getFirst().count * (inputs.size() - 1));
-        }
         return new Request(inputs, aggregate, withScores, limit);
     }
 
@@ -382,18 +380,52 @@ final class SortedSetAlgebraCommands {
                 });
     }
 
+    /// Each member of the first input is looked up in the others. Those that are much smaller are united before, so the work grows only with the sum
+    /// of all sizes.
     private static void subtract(CommandContext ctx, Request request, SortedSetBuilder result) {
-        List<Input> inputs = request.inputs;
+        Input first = request.inputs.getFirst();
+        List<Input> searched = new ArrayList<>();
+        List<Input> small = new ArrayList<>();
+        for (Input other : request.inputs.subList(1, request.inputs.size())) {
+            if (other.ref == first.ref) {
+                return;
+            }
+            if (other.count > 0) {
+                (other.count < first.count / LOOKUPS_PER_COPY ? small : searched).add(other);
+            }
+        }
+        if (small.size() < 2) {
+            searched.addAll(small);
+            subtract(ctx, first, searched, null, result);
+            return;
+        }
+        var united = new SortedSetBuilder(ctx.keyspace());
+        try {
+            unite(ctx, new Request(small, Aggregate.SUM, false, 0), united);
+            subtract(ctx, first, searched, united, result);
+        } finally {
+            united.discard();
+        }
+    }
+
+    private static void subtract(
+            CommandContext ctx,
+            Input first,
+            List<Input> searched,
+            @Nullable SortedSetBuilder united,
+            SortedSetBuilder result) {
         forEach(
                 ctx,
-                inputs.getFirst(),
+                first,
                 (member, bytes, score) -> {
-                    for (int i = 1; i < inputs.size(); i++) {
-                        if (contains(ctx, inputs.get(i), member, bytes)) {
+                    for (int i = 0; i < searched.size(); i++) {
+                        if (contains(ctx, searched.get(i), member, bytes)) {
                             return;
                         }
                     }
-                    result.add(member, bytes, score);
+                    if (united == null || united.find(member, bytes) == Allocator.NULL) {
+                        result.add(member, bytes, score);
+                    }
                 });
     }
 }
