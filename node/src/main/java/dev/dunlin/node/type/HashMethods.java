@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 enum HashMethods implements TypeMethods<ValueSlice.OfHash> {
     INSTANCE;
 
+    /// Up to this length, a hash that a file has packed stays so whatever the node's limits are, so it takes no more memory than where it was saved.
+    private static final int ALWAYS_PACKED_BYTES_MAX = 256 << 10;
+
     private static final byte[] FIELD_EXPIRES = "!!hexpire!!".getBytes(US_ASCII);
 
     @Override
@@ -132,6 +135,9 @@ enum HashMethods implements TypeMethods<ValueSlice.OfHash> {
         Blob listpack = slice.listpack();
         if (listpack != null) {
             loadListpack(to, listpack.array());
+            if (listpack.bytes() > ALWAYS_PACKED_BYTES_MAX) {
+                to.open(to.values.hashes()).applyLimits();
+            }
             return true;
         }
         try (var elements = new LoadedElements(to.allocator, slice.elements())) {

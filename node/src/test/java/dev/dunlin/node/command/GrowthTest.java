@@ -29,6 +29,7 @@ class GrowthTest {
                     RPUSH k #                                     | SORT k BY nosort LIMIT 5 10
                     RPUSH k #                                     | SORT k BY nosort DESC LIMIT 5 10 STORE t
                     ZADD k # m#                                   | SORT k BY nosort DESC LIMIT 5 10 GET w*
+                    ZADD k # m#                                   | ZDIFF 2 k k
                     SADD k m#                                     | SORT k BY nosort LIMIT 5 10
                     XGROUP CREATE k g# 99999999999999 MKSTREAM    | XADD k MAXLEN 1 ACKED * f v
                     XGROUP CREATE k g# 0 MKSTREAM                 | XADD k MAXLEN 1 DELREF * f v
@@ -52,6 +53,52 @@ class GrowthTest {
     void givenPendingEntriesInOneNode_whenTheyAreReadInOrder_thenTheNodeIsNotSearchedForEach(
             String command) {
         assertThat(workInNodes(100, command)).isLessThan(workInNodes(10, command) * 5 / 4);
+    }
+
+    @Test
+    void givenTenTimesAsManySmallSets_whenTheyAreSubtracted_thenTheLargeOneIsNotLookedUpInEach() {
+        assertThat(workOfDifference(200)).isLessThan(2 * workOfDifference(20));
+    }
+
+    private static long workOfDifference(int others) {
+        try (var node = new CountedWork()) {
+            var keys = new StringBuilder(" k middle");
+            for (int i = 0; i < 2000; i++) {
+                node.call("ZADD k " + i + " m" + i + (i < 1000 ? "" : "; SADD middle m" + i));
+            }
+            for (int i = 0; i < others; i++) {
+                node.call(i % 2 == 0 ? "SADD o" + i + " x m" + i : "ZADD o" + i + " 1 m" + i);
+                keys.append(" o").append(i);
+            }
+            long work = node.of("ZDIFFSTORE t " + (others + 2) + keys);
+            assertThat(node.call("ZCARD t").integer()).isEqualTo(1000 - others);
+            assertThat(node.call("ZRANGE t 0 0 WITHSCORES").strings())
+                    .containsExactly("m" + others, "" + others);
+            return work;
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "zset-max-listpack-entries, ZADD k # member-with-a-long-name-of-some-sixty-bytes-in-all-#",
+        "hash-max-listpack-entries, HSET k field-with-a-long-name-of-some-sixty-bytes-in-all-# #"
+    })
+    void givenARaisedLimit_whenALongPackedValueIsRestored_thenItIsOnlyCopied(
+            String limit, String fill) {
+        try (var node = new CountedWork()) {
+            node.call("CONFIG SET " + limit + " 100000");
+            for (int i = 0; i < 1500; i++) {
+                node.call(fill.replace("#", Integer.toString(i)));
+            }
+            String payload = node.call("DUMP k").string();
+            long before = node.allocator.checkedBytes();
+
+            node.harness.call(node.client, "RESTORE", "t", "0", payload);
+
+            assertThat(node.allocator.checkedBytes() - before)
+                    .isLessThan(10 * node.call("MEMORY USAGE k").integer());
+            assertThat(node.call("DUMP t").string().equals(payload)).isTrue();
+        }
     }
 
     private static long workInNodes(int entries, String command) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class ValueSlicer {
     private final RdbValue value;
     private final int overheadBytes;
-    private final int packedBytesMax;
+    private final int nodeBytesMax;
     private long sliceBytes;
 
     /// A run begins as large as the previous one has become.
@@ -24,11 +24,11 @@ public final class ValueSlicer {
 
     /// @param value any but an [RdbValue.Opaque]
     /// @param overheadBytes what each string or number of an element counts besides its bytes
-    /// @param packedBytesMax up to this length, a [RdbValue.Collection#blob] or a node of a list is passed on as it is
-    public ValueSlicer(RdbValue value, int overheadBytes, int packedBytesMax) {
+    /// @param nodeBytesMax up to this length, a node of a list is passed on as it is
+    public ValueSlicer(RdbValue value, int overheadBytes, int nodeBytesMax) {
         this.value = value;
         this.overheadBytes = overheadBytes;
-        this.packedBytesMax = packedBytesMax;
+        this.nodeBytesMax = nodeBytesMax;
     }
 
     public boolean hasEnded() {
@@ -83,11 +83,12 @@ public final class ValueSlicer {
             throws IOException {
         Blob blob = begun ? null : from.blob();
         begun = true;
-        if (blob != null && blob.bytes() <= packedBytesMax) {
+        // A receiver whose limits keep the value packed would search it for each single element.
+        if (blob != null && blob.bytes() < Blob.LONG_BYTES) {
             return whole(slice(from, new ElementRun(0), blob), blob.bytes());
         }
         RdbValue.ListElements list = from instanceof RdbValue.ListElements it ? it : null;
-        Blob node = list == null ? null : list.nextListpack(packedBytesMax);
+        Blob node = list == null ? null : list.nextListpack(nodeBytesMax);
         if (list != null && node != null) {
             ended = list.isAtEnd();
             sliceBytes = (long) node.bytes() + overheadBytes;

@@ -34,8 +34,8 @@ final class RestoredValue {
     /// Adding an element is as much work as copying so many bytes.
     private static final int ELEMENT_BYTES = 200;
 
-    /// A longer packed value is read in slices too, because this node may have to unpack it.
-    private static final int PACKED_BYTES_MAX = 64 << 10;
+    /// A longer node of a list is read in slices too, because this node may have to unpack it.
+    private static final int NODE_BYTES_MAX = 64 << 10;
 
     /// The part of the memory for data that must stay free, because the node ends when that is full.
     private static final int RESERVED_PART = 64;
@@ -55,7 +55,7 @@ final class RestoredValue {
         this.keyspace = ctx.keyspace();
         this.drafts = keyspace.drafts();
         this.value = value;
-        this.slicer = new ValueSlicer(value, ELEMENT_BYTES, PACKED_BYTES_MAX);
+        this.slicer = new ValueSlicer(value, ELEMENT_BYTES, NODE_BYTES_MAX);
         this.hash = hash;
         this.expireAtMs = expireAtMs;
         this.mark = keyspace.currentMark();
@@ -105,8 +105,8 @@ final class RestoredValue {
                 requireRoom(slicer.sliceBytes());
                 require(TypeMethods.loadAny(to, slice));
                 if (slice instanceof ValueSlice.OfHash pairs && pairs.listpack() != null) {
-                    // Unlike a hash from a file, it stays packed only within the limits of this
-                    // node.
+                    // Unlike a short hash from a file, it stays packed only within the limits of
+                    // this node.
                     to.open(ctx.values().hashes()).applyLimits();
                 }
                 // A vector set takes one turn, because the builder knows one set at a time.
