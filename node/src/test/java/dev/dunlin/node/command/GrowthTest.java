@@ -38,6 +38,8 @@ class GrowthTest {
                     XADD k 0-# f v; XGROUP CREATE k g# 0; XREADGROUP GROUP g# c COUNT 1 STREAMS k > | XADD k # f v; XDELEX k DELREF IDS 1 #
                     XADD k # f v; XGROUP DESTROY k g; XGROUP CREATE k g 0 | XTRIM k MAXLEN 0 ACKED
                     CONFIG SET stream-node-max-entries 1; XADD k * f v    | MEMORY USAGE k
+                    XGROUP CREATE k g# 0 MKSTREAM                         | MEMORY USAGE k
+                    XADD k IDMP p# i * f v                                | MEMORY USAGE k
                     """)
     void givenTenTimesAsMuch_whenACommandNeedsLittleOfIt_thenItsWorkHardlyGrows(
             String fill, String commands) {
@@ -98,6 +100,21 @@ class GrowthTest {
             assertThat(node.allocator.checkedBytes() - before)
                     .isLessThan(10 * node.call("MEMORY USAGE k").integer());
             assertThat(node.call("DUMP t").string().equals(payload)).isTrue();
+        }
+    }
+
+    @Test
+    void givenManyConsumers_whenTheStreamIsMeasured_thenASampleGivesItsSize() {
+        try (var node = new CountedWork()) {
+            node.call("XGROUP CREATE k g 0 MKSTREAM");
+            for (int i = 1000; i < 2000; i++) {
+                node.call("XGROUP CREATECONSUMER k g c" + i);
+            }
+
+            assertThat(node.of("MEMORY USAGE k"))
+                    .isLessThan(node.of("MEMORY USAGE k SAMPLES 0") / 10);
+            assertThat(node.call("MEMORY USAGE k"))
+                    .isEqualTo(node.call("MEMORY USAGE k SAMPLES 0"));
         }
     }
 

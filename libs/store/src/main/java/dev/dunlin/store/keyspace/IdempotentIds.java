@@ -151,17 +151,17 @@ public final class IdempotentIds {
         add(allocator.address(state) + DUPLICATES, 1);
     }
 
-    /// {@return about how many bytes a state takes, from the size of one producer's first id}
-    public long memoryBytes(int state) {
-        long[] bytes = {allocator.capacity(state) + tables.tableBytes(producers(state))};
-        forEachProducer(
-                state,
-                producer ->
-                        bytes[0] +=
-                                allocator.capacity(producer)
-                                        + tables.tableBytes(table(producer))
-                                        + idCount(producer) * allocator.capacity(oldest(producer)));
-        return bytes[0];
+    /// {@return about how many bytes a state takes, from so many producers and the size of the first id of each}
+    public long memoryBytes(int state, long samples) {
+        return allocator.capacity(state)
+                + tables.tableBytes(producers(state))
+                + tables.estimateSum(producers(state), samples, this::producerBytes);
+    }
+
+    private long producerBytes(int producer) {
+        return allocator.capacity(producer)
+                + tables.tableBytes(table(producer))
+                + idCount(producer) * allocator.capacity(oldest(producer));
     }
 
     int producers(int state) {

@@ -5,8 +5,6 @@ import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.offheap.NodeChain;
-import java.util.LongSummaryStatistics;
-import java.util.function.IntConsumer;
 import java.util.function.ObjLongConsumer;
 
 /// What a value owns outside its entry: a table or a chain, and perhaps an index of that. Freeing,
@@ -101,12 +99,10 @@ public enum ValueParts {
 
     private static long tableBytes(Keyspace keyspace, long entry, long samples) {
         int table = Memory.getInt(Entry.value(entry));
-        var sampled = new LongSummaryStatistics();
-        IntConsumer measure = element -> sampled.accept(keyspace.allocator().capacity(element));
-        long cursor = 0;
-        do {
-            cursor = keyspace.index().scan(table, cursor, measure);
-        } while (cursor != 0 && sampled.getCount() < samples);
-        return keyspace.index().size(table) * ((long) sampled.getAverage() + INDEX_BYTES_PER_ENTRY);
+        return keyspace.index()
+                .estimateSum(
+                        table,
+                        samples,
+                        element -> keyspace.allocator().capacity(element) + INDEX_BYTES_PER_ENTRY);
     }
 }

@@ -4,7 +4,9 @@ package dev.dunlin.store.offheap;
 import dev.dunlin.base.Invariant;
 import dev.dunlin.formats.memory.Memory;
 import java.util.Arrays;
+import java.util.LongSummaryStatistics;
 import java.util.function.IntConsumer;
+import java.util.function.IntToLongFunction;
 import java.util.function.IntUnaryOperator;
 import java.util.random.RandomGenerator;
 
@@ -272,6 +274,17 @@ public final class HashIndex {
         loadEntries(collect(chain));
         forEachInChain(chain, visitor);
         return next;
+    }
+
+    /// {@return the sum of `measure` over all entries, estimated from at least `samples` of them} It is exact if there are no more.
+    public long estimateSum(int rootRef, long samples, IntToLongFunction measure) {
+        var sampled = new LongSummaryStatistics();
+        IntConsumer visitor = entry -> sampled.accept(measure.applyAsLong(entry));
+        long cursor = 0;
+        do {
+            cursor = scan(rootRef, cursor, visitor);
+        } while (cursor != 0 && sampled.getCount() < samples);
+        return Math.round(sampled.getAverage() * size(rootRef));
     }
 
     /// Prefetches the entries that [#collect] has found into the CPU cache, so that the CPU waits

@@ -655,29 +655,25 @@ public final class StreamGroups {
         }
     }
 
-    /// {@return bytes of native memory that all groups take}
-    long memoryBytes() {
+    /// {@return bytes of native memory that all groups take, estimated from so many groups, and so many consumers of each}
+    long memoryBytes(long samples) {
         int table = StreamLayout.groups(stream());
-        if (table == Allocator.NULL) {
-            return 0;
-        }
-        long[] bytes = {tables.tableBytes(table)};
-        tables.forEach(
-                table,
-                group -> {
-                    bytes[0] += allocator.capacity(group) + tables.tableBytes(consumers(group));
-                    bytes[0] +=
-                            trees.treeBytes(pendingOfGroup(group)) + idleOrder.memoryBytes(group);
-                    bytes[0] +=
-                            groupPending(group)
-                                    * allocator.capacityFor(StreamLayout.DELIVERY_BYTES);
-                    tables.forEach(
-                            consumers(group),
-                            consumer ->
-                                    bytes[0] +=
-                                            allocator.capacity(consumer)
-                                                    + trees.treeBytes(pendingOf(consumer)));
-                });
-        return bytes[0];
+        return table == Allocator.NULL
+                ? 0
+                : tables.tableBytes(table)
+                        + tables.estimateSum(table, samples, group -> groupBytes(group, samples));
+    }
+
+    private long groupBytes(int group, long samples) {
+        return allocator.capacity(group)
+                + trees.treeBytes(pendingOfGroup(group))
+                + idleOrder.memoryBytes(group)
+                + groupPending(group) * allocator.capacityFor(StreamLayout.DELIVERY_BYTES)
+                + tables.tableBytes(consumers(group))
+                + tables.estimateSum(consumers(group), samples, this::consumerBytes);
+    }
+
+    private long consumerBytes(int consumer) {
+        return allocator.capacity(consumer) + trees.treeBytes(pendingOf(consumer));
     }
 }

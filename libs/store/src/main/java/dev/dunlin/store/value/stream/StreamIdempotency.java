@@ -127,7 +127,7 @@ public final class StreamIdempotency {
         return copy;
     }
 
-    long memoryBytes() {
-        return isUsed() ? all.memoryBytes(state()) : 0;
+    long memoryBytes(long samples) {
+        return isUsed() ? all.memoryBytes(state(), samples) : 0;
     }
 }

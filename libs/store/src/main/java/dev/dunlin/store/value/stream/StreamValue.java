@@ -439,12 +439,12 @@ public final class StreamValue extends OpenValue<StreamValue> {
 
     /// {@return how many bytes of native memory the stream takes, its entry not counted}
     ///
-    /// @param samples how many nodes to measure
+    /// @param samples how many nodes, groups, consumers of a group and producers to measure
     public long memoryBytes(long samples) {
         return nodes.memoryBytes(address(), samples)
                 + trees.treeBytes(StreamLayout.index(address()))
-                + groups.memoryBytes()
-                + idempotency.memoryBytes();
+                + groups.memoryBytes(samples)
+                + idempotency.memoryBytes(samples);
     }
 
     private static void add(long address, long change) {
