@@ -129,6 +129,17 @@ class GrowthTest {
         }
     }
 
+    /// The last two pass the filter, so that the matcher must stop too.
+    @ParameterizedTest
+    @ValueSource(strings = {"^b", "^[a-c]+z", "^b|^c", "(^ab$)", "^a{2}", "^ax{0}\\b"})
+    void givenALongElement_whenAnAnchoredExpressionFailsEarly_thenTheRestIsNotRead(String regex) {
+        try (var node = new CountedWork()) {
+            node.call("ARINSERT k a" + "x".repeat(20_000));
+
+            assertThat(node.of("ARGREP k - + RE " + regex)).isLessThan(2000);
+        }
+    }
+
     /// A search from a random slot would pass all slots of other nodes, and nearly always end at the same key.
     @Test
     void givenANodeWithFewOfTheSlots_whenKeysAreDrawn_thenTheOtherSlotsAreNotSearched() {

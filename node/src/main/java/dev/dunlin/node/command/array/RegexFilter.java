@@ -27,6 +27,7 @@ final class RegexFilter {
 
     private final long[] placesOfByte = new long[256];
     private final long[] followers = new long[Long.SIZE];
+    private long placesOfAnyByte;
     private long starts;
     private long ends;
     private int places;
@@ -34,6 +35,7 @@ final class RegexFilter {
     /// {@return a new place that matches these bytes}
     Ends anyOf(BitSet members) {
         Ends place = place();
+        placesOfAnyByte |= place.first;
         for (int c = members.nextSetBit(0); c >= 0 && c < 256; c = members.nextSetBit(c + 1)) {
             placesOfByte[c] |= place.first;
         }
@@ -84,11 +86,19 @@ final class RegexFilter {
 
     /// {@return false if the text has no match of the whole expression}
     boolean mayMatch(Ends whole, long address, int bytes) {
+        if (whole.optional) {
+            return true;
+        }
+        boolean anchored = (whole.first & placesOfAnyByte) == 0;
         long reached = withBoundaries(whole, 0, bytes == 0 ? starts | ends : starts);
         for (int i = 0; i < bytes && (reached & whole.last) == 0; i++) {
+            if (anchored && reached == 0) {
+                // No match has begun, and none can begin with a later byte.
+                break;
+            }
             reached = next(whole, reached) & placesOfByte[Memory.getByte(address + i) & 0xFF];
         }
-        return whole.optional || (withBoundaries(whole, reached, ends) & whole.last) != 0;
+        return (withBoundaries(whole, reached, ends) & whole.last) != 0;
     }
 
     /// {@return the places that can come after these} A match can begin anywhere.
