@@ -158,6 +158,10 @@ return cjson.decode('{"a":{"b":[1,2,{"c":"d"}]},"e":1.5e3,"f":"\\u00e9\\ud83d\\u
 ---
 return cjson.decode('[1,2')
 ---
+return cjson.decode('[+1,+1.5e1,+0x10]')
+---
+return cjson.decode('[+x]')
+---
 return cjson.decode('{"a" 1}')
 ---
 return cmsgpack.pack(1,'a',{1,2},{a=1},nil,true,1.5,-100,70000,2^40,0.1), cmsgpack.unpack(cmsgpack.pack({1,{2,{3}}}))

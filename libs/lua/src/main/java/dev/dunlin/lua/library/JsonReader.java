@@ -221,9 +221,12 @@ final class JsonReader {
         return true;
     }
 
-    /// {@return whether a number starts here that JSON does not allow: infinity, none, hexadecimal, or with a zero too many}
+    /// {@return whether a number starts here that JSON does not allow: infinity, none, hexadecimal, with a plus or a zero too many}
     private boolean startsInvalidNumber() {
-        int from = current() == '-' || current() == '+' ? at + 1 : at;
+        if (current() == '+') {
+            return true;
+        }
+        int from = current() == '-' ? at + 1 : at;
         int first = from < text.length ? text[from] | 0x20 : 0;
         int second = from + 1 < text.length ? text[from + 1] | 0x20 : 0;
         if (first == ('0' | 0x20)) {
