@@ -94,6 +94,21 @@ class LargeValueTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"INCRBYFLOAT s 1", "INCREX s BYFLOAT 1", "HINCRBYFLOAT h f 1"})
+    void givenAValueTooLongForANumber_whenItIsIncremented_thenItIsNotRead(String command) {
+        try (var node = new CountedWork()) {
+            String digits = "1".repeat(100_000);
+            node.call("SET s " + digits + "; HSET h f " + digits);
+            long before = node.allocator.checkedBytes();
+
+            Reply reply = node.harness.call(node.client, command.split(" ", -1));
+
+            assertThat(node.allocator.checkedBytes() - before).isLessThan(2000);
+            assertThat(reply.text()).contains("ERR", "float");
+        }
+    }
+
     @Test
     void givenAStringInTheShortForm_whenItGrowsBeyondThatForm_thenItIsWhole() {
         try (var node = new CountedWork()) {

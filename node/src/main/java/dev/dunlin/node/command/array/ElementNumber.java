@@ -3,7 +3,6 @@ package dev.dunlin.node.command.array;
 
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.number.Decimal;
-import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.store.value.string.LongDouble;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -96,7 +95,7 @@ final class ElementNumber {
                 bytes > 0
                         && bytes < TEXT_BYTES_MAX
                         && "+-.0123456789iI".indexOf(Memory.getByte(address)) >= 0;
-        LongDouble number = mayBeNumber ? LongDouble.parse(HeapRoom.copy(address, bytes)) : null;
+        LongDouble number = mayBeNumber ? LongDouble.parse(address, bytes) : null;
         if (number == null) {
             return false;
         }

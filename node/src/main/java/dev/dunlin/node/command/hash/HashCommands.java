@@ -15,7 +15,6 @@ import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
-import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.support.ElementScan;
 import dev.dunlin.node.command.support.PickedPlaces;
@@ -211,7 +210,7 @@ public final class HashCommands {
     }
 
     private static void hincrbyfloat(CommandContext ctx, Args args, ReplyWriter reply) {
-        LongDouble by = LongDouble.parse(args.copy(3));
+        LongDouble by = LongDouble.parse(args.address(3), args.bytes(3));
         if (by == null) {
             throw new CommandException(RespError.NOT_A_FLOAT);
         }
@@ -221,7 +220,7 @@ public final class HashCommands {
         HashValue there = Hashes.write(ctx, args, 1);
         LongDouble old = LongDouble.ZERO;
         if (there != null && there.find(args.address(2), args.bytes(2))) {
-            old = LongDouble.parse(HeapRoom.copy(there.valueAddress(), there.valueBytes()));
+            old = LongDouble.parse(there.valueAddress(), there.valueBytes());
             if (old == null) {
                 throw new CommandException(RespError.HASH_VALUE_NOT_A_FLOAT);
             }

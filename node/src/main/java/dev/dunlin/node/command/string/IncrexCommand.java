@@ -114,7 +114,10 @@ final class IncrexCommand {
 
     private static LongDouble bound(
             Args args, int argument, LongDouble otherwise, RespError invalid) {
-        LongDouble bound = argument == 0 ? otherwise : LongDouble.parse(args.copy(argument));
+        LongDouble bound =
+                argument == 0
+                        ? otherwise
+                        : LongDouble.parse(args.address(argument), args.bytes(argument));
         if (bound == null) {
             throw new CommandException(invalid);
         }

@@ -76,7 +76,7 @@ final class IncrexOptions {
             integer = args.longAt(at + 1, BAD_INTEGER);
         } else if (args.is(at, "byfloat") && !hasIncrement) {
             hasIncrement = true;
-            LongDouble by = LongDouble.parse(args.copy(at + 1));
+            LongDouble by = LongDouble.parse(args.address(at + 1), args.bytes(at + 1));
             if (by == null || !by.isFinite()) {
                 throw new CommandException(by == null ? BAD_FLOAT : INFINITE);
             }

@@ -210,7 +210,7 @@ public final class StringCommands {
     private static void incrByFloat(CommandContext ctx, Args args, ReplyWriter reply) {
         int ref = ctx.writeString(args, 1);
         LongDouble old = Strings.number(ctx, ref);
-        LongDouble by = LongDouble.parse(args.copy(2));
+        LongDouble by = LongDouble.parse(args.address(2), args.bytes(2));
         if (by == null) {
             throw new CommandException(RespError.NOT_A_FLOAT);
         }

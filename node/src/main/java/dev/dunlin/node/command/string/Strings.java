@@ -9,7 +9,6 @@ import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
-import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.log.LoggedForm;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.Database;
@@ -68,8 +67,7 @@ final class Strings {
             return LongDouble.ZERO;
         }
         long entry = ctx.entry(ref);
-        LongDouble number =
-                LongDouble.parse(HeapRoom.copy(Entry.value(entry), Entry.valueBytes(entry)));
+        LongDouble number = LongDouble.parse(Entry.value(entry), Entry.valueBytes(entry));
         if (number == null) {
             throw new CommandException(RespError.NOT_A_FLOAT);
         }

@@ -32,7 +32,7 @@ public final class KeyWait {
     ///
     /// @throws CommandException when it is not a valid timeout
     public static long timeoutOfSeconds(CommandContext ctx, Args args, int argument) {
-        LongDouble seconds = LongDouble.parse(args.copy(argument));
+        LongDouble seconds = LongDouble.parse(args.address(argument), args.bytes(argument));
         if (seconds == null) {
             throw new CommandException(NOT_A_FLOAT);
         }

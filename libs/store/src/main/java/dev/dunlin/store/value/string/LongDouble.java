@@ -3,6 +3,7 @@ package dev.dunlin.store.value.string;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.formats.number.ScoreText;
 import dev.dunlin.formats.number.Wide;
@@ -42,6 +43,16 @@ public record LongDouble(boolean negative, long magnitude, int exponent, int inf
     private static final long DECIMAL_EXPONENT_MAX = 20_000;
 
     private static final int FRACTION_DIGITS = 17;
+
+    /// Same as [#parse(byte[])] for a text in native memory, which is not read if it is too long.
+    public static @Nullable LongDouble parse(long address, int bytes) {
+        if (bytes > TEXT_BYTES_MAX) {
+            return null;
+        }
+        byte[] text = new byte[bytes];
+        Memory.copyOut(address, text, 0, bytes);
+        return parse(text);
+    }
 
     /// {@return the number in the text, or null when Redis would not accept it}
     public static @Nullable LongDouble parse(byte[] text) {
