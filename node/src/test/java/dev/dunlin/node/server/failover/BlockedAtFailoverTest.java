@@ -41,6 +41,12 @@ class BlockedAtFailoverTest {
                         () ->
                                 TestNodes.ask(replica, "DEL", "b").equals(":0")
                                         && TestNodes.isSynced(primary));
+                // As in Redis, a primary ignores the request of a node that its bus does not know
+                // as its replica yet.
+                String follows = "slave " + TestNodes.id(replica);
+                Await.until(
+                        "the new primary knows its replica",
+                        () -> TestNodes.ask(replica, "CLUSTER", "NODES").contains(follows));
             }
         } finally {
             nodes.forEach(Node::close);
