@@ -11,6 +11,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.node.config.BufferShares;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -217,6 +218,15 @@ class ArchitectureTest {
                                                             .equals(ROOT + ".process")
                                                     && !access.getName().equals("isSystemd")))
                     .because("a node may run inside a test, beside many others");
+
+    @ArchTest
+    static final ArchRule LIMITS_ARE_PASSED_AS_VALUES =
+            noClasses()
+                    .that()
+                    .haveNameNotMatching(".*\\.(Main|NodeParts)")
+                    .should()
+                    .callMethod(BufferShares.class, "ofProcess")
+                    .because("a test or a simulation must be able to give a part its own limits");
 
     private static final Set<String> HEAP_MEASURES =
             Set.of(

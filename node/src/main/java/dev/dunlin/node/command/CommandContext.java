@@ -245,7 +245,7 @@ public final class CommandContext {
     public void requireRoomToLog(long commands, long nameBytes) {
         if (nameBytes > SHORT_NAME_BYTES && effects.listening() && !client.fromPrimary()) {
             CommandException.check(
-                    (double) commands * nameBytes <= BufferShares.ofProcess().requestBytes(),
+                    (double) commands * nameBytes <= services.bufferShares().requestBytes(),
                     LOG_TOO_LONG);
             HeapRoom.require(3 * nameBytes);
         }

@@ -61,7 +61,7 @@ public final class CommandRunner {
     private final LogUnit unit;
     private final Removals removals;
     private final InternalErrors internalErrors;
-    private final long messageBytesMax = BufferShares.ofProcess().clientBytes();
+    private final long messageBytesMax;
 
     /// The queued command that EXEC runs.
     private final Args queuedArgs;
@@ -116,6 +116,7 @@ public final class CommandRunner {
         this.ctx = ctx;
         this.guards = guards;
         this.log = log;
+        this.messageBytesMax = ctx.services().bufferShares().clientBytes();
         HashIndex index = ctx.keyspace().index();
         boolean slotted = ctx.database().slots() > 1;
         this.queuedArgs = new Args(index, slotted);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.audit.AuditLog;
 import dev.dunlin.node.backup.HeldSlots;
@@ -117,6 +118,9 @@ public interface NodeServices {
 
     /// {@return the values of all directives}
     Settings settings();
+
+    /// {@return the fixed limits of buffers}
+    BufferShares bufferShares();
 
     /// {@return what the node records about itself, such as the slow log and latency events}
     Observation observation();

@@ -78,6 +78,7 @@ public final class ChangeFeed {
     private final Replication replication;
     private final ReplicationLog log;
     private final Settings settings;
+    private final BufferShares shares;
     private final Host host;
     private final RandomGenerator random;
     private final StoredRole storedRole;
@@ -109,6 +110,7 @@ public final class ChangeFeed {
             Keyspace keyspace,
             Replication replication,
             Settings settings,
+            BufferShares shares,
             Host host,
             RandomGenerator random) {
         this.keyspace = keyspace;
@@ -116,6 +118,7 @@ public final class ChangeFeed {
         this.replication = replication;
         this.log = replication.log();
         this.settings = settings;
+        this.shares = shares;
         this.host = host;
         this.random = random;
         this.storedRole = new StoredRole(host::member, data, settings);
@@ -259,7 +262,7 @@ public final class ChangeFeed {
         return Math.min(
                 Math.min(
                         settings.get(Directives.CHANGE_FEED_BACKLOG_BYTES),
-                        BufferShares.ofProcess().logBytes() / 2),
+                        shares.logBytes() / 2),
                 limit == 0 ? Long.MAX_VALUE : limit / BACKLOG_PART);
     }
 

@@ -82,7 +82,7 @@ final class IncomingSlices {
                                     context.services()
                                             .settings()
                                             .get(Directives.QUERY_BUFFER_BYTES_MAX),
-                                    BufferShares.ofProcess().requestBytes()));
+                                    context.services().bufferShares().requestBytes()));
                     return;
                 }
                 case APPLY -> {

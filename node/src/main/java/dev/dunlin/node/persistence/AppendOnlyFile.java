@@ -62,6 +62,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
 
     private final NodeLoop loop;
     private final Settings settings;
+    private final BufferShares shares;
     private final Replication replication;
     private final Snapshots snapshots;
     private final LoadProgress loading;
@@ -97,6 +98,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
     public AppendOnlyFile(
             NodeLoop loop,
             Settings settings,
+            BufferShares shares,
             Replication replication,
             Snapshots snapshots,
             LoadProgress loading,
@@ -108,6 +110,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
             Runnable onProgress) {
         this.loop = loop;
         this.settings = settings;
+        this.shares = shares;
         this.replication = replication;
         this.snapshots = snapshots;
         this.loading = loading;
@@ -215,7 +218,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
                         opened,
                         new AofLog.Source(
                                 replication.log(), replication::historyId, snapshots::dataMs),
-                        BufferShares.ofProcess().fileBytes(),
+                        shares.fileBytes(),
                         policy(),
                         () -> settings.get(Directives.AOF_TIMESTAMP_ENABLED),
                         loop::steadyMs,

@@ -44,6 +44,7 @@ public final class Snapshots {
     private final NodeLoop loop;
     private final Keyspace keyspace;
     private final Settings settings;
+    private final BufferShares shares;
     private final MemoryAccount memory;
     private final DiskBudget diskBudget;
     private final Executor background;
@@ -70,6 +71,7 @@ public final class Snapshots {
             NodeLoop loop,
             Keyspace keyspace,
             Settings settings,
+            BufferShares shares,
             MemoryAccount memory,
             DiskBudget diskBudget,
             Executor background,
@@ -78,18 +80,19 @@ public final class Snapshots {
         this.loop = loop;
         this.keyspace = keyspace;
         this.settings = settings;
+        this.shares = shares;
         this.diskBudget = diskBudget;
         this.background = background;
         this.dataMs = dataMs;
         this.onRoom = onRoom;
-        this.rules = rules(settings);
+        this.rules = currentRules();
         this.memory = memory;
         memory.count(() -> spill == null ? 0 : spill.memoryBytes());
     }
 
-    private static SnapshotMemoryRules rules(Settings settings) {
+    private SnapshotMemoryRules currentRules() {
         return new SnapshotMemoryRules(
-                settings.get(Directives.MAX_MEMORY), BufferShares.ofProcess().snapshotBytes());
+                settings.get(Directives.MAX_MEMORY), shares.snapshotBytes());
     }
 
     /// {@return whether a snapshot for this use may start now} Cleaning up after an abandoned snapshot may take a moment, and a
@@ -131,7 +134,7 @@ public final class Snapshots {
         reserved.remove(forUse);
         Path directory = Path.of(settings.get(Directives.DIR));
         var file = new OldValuesFile(directory, diskBudget, background, loop::submit);
-        rules = rules(settings);
+        rules = currentRules();
         var oldValues = new Spill(rules.heldBytesMax(), file, this::spilled);
         KeyspaceSnapshot opened =
                 KeyspaceSnapshot.begin(
@@ -176,7 +179,7 @@ public final class Snapshots {
     }
 
     private void watch(KeyspaceSnapshot snapshot, Spill oldValues) {
-        rules = rules(settings);
+        rules = currentRules();
         if (!holdsWrites() || oldValues.transfers() != transfersSeen) {
             transfersSeen = oldValues.transfers();
             progressMs = loop.steadyMs();

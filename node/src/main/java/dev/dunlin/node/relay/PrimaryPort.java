@@ -70,7 +70,7 @@ public final class PrimaryPort {
     private final Bootstrap sockets;
     private final boolean isOpen;
     private final SecureRandom random = new SecureRandom();
-    private final long bytesMax = BufferShares.ofProcess().clientBytes() / 4;
+    private final long bytesMax;
     private final RareWarning failures = new RareWarning("connection of the primary port failed");
     private final RareWarning dropped =
             new RareWarning("last replies of a relayed connection dropped");
@@ -82,6 +82,7 @@ public final class PrimaryPort {
     public PrimaryPort(
             NodeLoop loop,
             Settings settings,
+            BufferShares shares,
             Network network,
             Admission admission,
             ClientRegistry clients,
@@ -89,6 +90,7 @@ public final class PrimaryPort {
             Host host) {
         this.loop = loop;
         this.settings = settings;
+        this.bytesMax = shares.clientBytes() / 4;
         this.admission = admission;
         this.clients = clients;
         this.membership = membership;

@@ -142,7 +142,7 @@ final class NodeParts {
     final LibraryWriter libraryWriter;
 
     // Memory
-    private final BufferShares shares = BufferShares.ofProcess();
+    final BufferShares shares = BufferShares.ofProcess();
     final MemoryAccount memory;
     final ExpiryAndReclaim expiryAndReclaim;
     final ClientMemory clientMemory;
@@ -288,7 +288,7 @@ final class NodeParts {
                 new Snapshots(
                         loop,
                         keyspace,
-                        settings,
+                        settings, shares,
                         memory,
                         diskBudget,
                         background,
@@ -302,7 +302,7 @@ final class NodeParts {
                 () -> replication.configure(replicationConfig()), ReplicationSettings.ALL);
         context.access().users().onChange(changed -> Revocation.enforce(context, changed));
         var feedHost = new FeedHost(services::cluster, policy, runner, heldSlots, wallClock);
-        changeFeed = new ChangeFeed(keyspace, replication, settings, feedHost, random);
+        changeFeed = new ChangeFeed(keyspace, replication, settings, shares, feedHost, random);
         writeLog.beforeWrite(changeFeed::beforeWrite);
         ArrivedKeys arrivedKeys = newArrivedKeys();
         migrator = new KeyMigrator(loop, network::toPeer, arrivedKeys);
@@ -367,7 +367,7 @@ final class NodeParts {
         primaryPort =
                 new PrimaryPort(
                         loop,
-                        settings,
+                        settings, shares,
                         network,
                         server.admission(),
                         clients,
@@ -514,7 +514,7 @@ final class NodeParts {
     }
 
     private ReplicationConfig replicationConfig() {
-        return ReplicationSettings.read(settings);
+        return ReplicationSettings.read(settings, shares);
     }
 
     private ArrivedKeys newArrivedKeys() {
@@ -558,7 +558,7 @@ final class NodeParts {
     private MemoryLimit newMemoryLimit() {
         return new MemoryLimit(
                 loop,
-                settings,
+                settings, shares,
                 keyspace,
                 runner,
                 log,
@@ -602,7 +602,7 @@ final class NodeParts {
         var bases = new AofBases(loop, settings, keyspace, snapshots, replication::cut, background);
         return new AppendOnlyFile(
                 loop,
-                settings,
+                settings, shares,
                 replication,
                 snapshots,
                 loadProgress,

@@ -43,7 +43,7 @@ public final class ReplicationSettings {
 
     private ReplicationSettings() {}
 
-    static ReplicationConfig read(Settings settings) {
+    static ReplicationConfig read(Settings settings, BufferShares shares) {
         // With a replica port, the directive is about that one.
         int announcedPort =
                 settings.get(
@@ -53,7 +53,7 @@ public final class ReplicationSettings {
         return new ReplicationConfig(
                 ms(settings.get(Directives.REPL_TIMEOUT)),
                 ms(settings.get(Directives.REPL_PING_REPLICA_PERIOD)),
-                BacklogSize.of(settings, BufferShares.ofProcess()).reservedBytes(),
+                BacklogSize.of(settings, shares).reservedBytes(),
                 ms(settings.get(Directives.REPL_BACKLOG_TTL)),
                 settings.get(Directives.REPL_DISKLESS_SYNC),
                 snapshotDelayMs(settings),
@@ -61,7 +61,7 @@ public final class ReplicationSettings {
                 limit(
                         settings.get(Directives.OUTPUT_BUFFER_LIMIT).replica(),
                         settings.get(Directives.REPL_SPILL_LIMIT),
-                        BufferShares.ofProcess()),
+                        shares),
                 some(settings.get(Directives.MASTER_USER)),
                 some(settings.get(Directives.MASTER_AUTH)),
                 announcedPort == 0 ? listeningPort(settings) : announcedPort,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.audit.AuditLog;
 import dev.dunlin.node.backup.HeldSlots;
@@ -250,6 +251,11 @@ final class WiredServices implements NodeServices {
     @Override
     public Settings settings() {
         return parts.settings;
+    }
+
+    @Override
+    public BufferShares bufferShares() {
+        return parts.shares;
     }
 
     @Override

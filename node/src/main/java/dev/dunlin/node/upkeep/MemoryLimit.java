@@ -78,6 +78,7 @@ public final class MemoryLimit {
 
     private final NodeLoop loop;
     private final Settings settings;
+    private final BufferShares shares;
     private final Keyspace keyspace;
     private final CommandRunner runner;
     private final ReplicationLog log;
@@ -119,6 +120,7 @@ public final class MemoryLimit {
     public MemoryLimit(
             NodeLoop loop,
             Settings settings,
+            BufferShares shares,
             Keyspace keyspace,
             CommandRunner runner,
             ReplicationLog log,
@@ -129,6 +131,7 @@ public final class MemoryLimit {
             Runnable endOfTurn) {
         this.loop = loop;
         this.settings = settings;
+        this.shares = shares;
         this.keyspace = keyspace;
         this.runner = runner;
         this.log = log;
@@ -163,7 +166,7 @@ public final class MemoryLimit {
                         settings.get(Directives.LFU_LOG_FACTOR),
                         settings.get(Directives.LFU_DECAY_TIME));
         limitBytes = settings.get(Directives.MAX_MEMORY);
-        backlogBytesWanted = BacklogSize.of(settings, BufferShares.ofProcess()).wantedBytes();
+        backlogBytesWanted = BacklogSize.of(settings, shares).wantedBytes();
         rules = new ResidentRules(limitBytes);
         dataBytesBefore = dataBytes();
         timeLimitNs = EvictionTime.limitNanos(settings.get(Directives.EVICTION_TENACITY));

@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.audit.AuditLog;
 import dev.dunlin.node.backup.HeldSlots;
@@ -465,6 +466,11 @@ public class CommandHarness implements AutoCloseable, NodeServices {
     @Override
     public Settings settings() {
         return settings;
+    }
+
+    @Override
+    public BufferShares bufferShares() {
+        return BufferShares.ofProcess();
     }
 
     @Override

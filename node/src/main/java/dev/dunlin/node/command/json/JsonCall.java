@@ -51,7 +51,7 @@ final class JsonCall {
     private final JsonPrinter printer;
     private final JsonPaths paths = new JsonPaths();
     private final JsonMatches matches = new JsonMatches();
-    private final long replyBytesMax = BufferShares.ofProcess().clientBytes();
+    private final long replyBytesMax;
 
     private final MatchChanges changes = new MatchChanges(this, matches, paths.ambiguity());
     private final LogRoom logRoom;
@@ -62,6 +62,7 @@ final class JsonCall {
 
     JsonCall(CommandContext ctx) {
         this.ctx = ctx;
+        this.replyBytesMax = ctx.services().bufferShares().clientBytes();
         this.logRoom = new LogRoom(ctx);
         this.value = ctx.values().documents();
         this.parser = ctx.values().jsonParser();

@@ -10,7 +10,7 @@ import dev.dunlin.node.config.BufferShares;
 /// Thread: owned by the node's loop.
 final class LogRoom {
     /// A unit can get twice this, because it is not open before its second command.
-    private final long bytesMax = Math.min(400 << 20, BufferShares.ofProcess().requestBytes());
+    private final long bytesMax;
 
     private final CommandContext ctx;
     private long takenBytes;
@@ -18,6 +18,7 @@ final class LogRoom {
 
     LogRoom(CommandContext ctx) {
         this.ctx = ctx;
+        this.bytesMax = Math.min(400 << 20, ctx.services().bufferShares().requestBytes());
     }
 
     long bytes() {

@@ -57,11 +57,10 @@ final class ScriptCalls {
     private static final int ARGUMENT_BYTES = 24;
 
     /// The limit of what a script keeps outside the heap: the arguments of a command, its reply, and the writes that wait in the log.
-    private final long bufferBytesMax = BufferShares.ofProcess().clientBytes();
+    private final long bufferBytesMax;
 
     /// A reply that is much larger than the heap could not become a value anyway.
-    private final long replyBytesMax =
-            Math.min(Math.min(bufferBytesMax, Integer.MAX_VALUE), 2 * HeapBudget.maxBytes());
+    private final long replyBytesMax;
 
     private final ReplyWriter.Room room =
             new ReplyWriter.Room() {
@@ -105,6 +104,8 @@ final class ScriptCalls {
     ScriptCalls(CommandContext ctx, Client client, BooleanSupplier loadsStoredLibrary) {
         this.loadsStoredLibrary = loadsStoredLibrary;
         this.ctx = ctx;
+        this.bufferBytesMax = ctx.services().bufferShares().clientBytes();
+        this.replyBytesMax = Math.min(Math.min(bufferBytesMax, Integer.MAX_VALUE), 2 * HeapBudget.maxBytes());
         this.client = client;
         this.args = new Args(ctx.keyspace().index(), ctx.services().clusterEnabled());
         reply.unchanged(() -> ctx.changesOfCommands() == changesAtCall && !ctx.effects().hasOwn());
