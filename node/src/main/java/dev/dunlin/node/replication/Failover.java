@@ -39,14 +39,14 @@ public final class Failover {
     /// @param target the replica to hand over to, or empty for the first one that is in sync
     /// @param force hand over when the time is up even if the target is not in sync
     /// @param timeoutMs how long to wait for the target to catch up, 0 for no limit
-    public record Request(Optional<Replication.Primary> target, boolean force, long timeoutMs) {}
+    public record Request(Optional<PrimaryAddress> target, boolean force, long timeoutMs) {}
 
     /// What [#next] tells its caller to do.
     public sealed interface Step {
         record Wait() implements Step {}
 
         /// Hand over the role by becoming a replica of `target`.
-        record Follow(Replication.Primary target, boolean synced) implements Step {}
+        record Follow(PrimaryAddress target, boolean synced) implements Step {}
 
         record GiveUp(String reason) implements Step {}
     }
@@ -54,7 +54,7 @@ public final class Failover {
     private static final Step WAIT = new Step.Wait();
 
     private State state = State.NONE;
-    private Optional<Replication.Primary> target = Optional.empty();
+    private Optional<PrimaryAddress> target = Optional.empty();
     private boolean force;
     private long deadlineMs;
 
@@ -68,7 +68,7 @@ public final class Failover {
     }
 
     /// {@return the replica that is to take over, if it is known yet}
-    public Optional<Replication.Primary> target() {
+    public Optional<PrimaryAddress> target() {
         return target;
     }
 
@@ -120,7 +120,7 @@ public final class Failover {
         return null;
     }
 
-    private static @Nullable ReplicaProgress find(Replication.Primary address, ReplicaAcks acks) {
+    private static @Nullable ReplicaProgress find(PrimaryAddress address, ReplicaAcks acks) {
         for (ReplicaProgress replica : acks.replicas()) {
             if (replica.port() == address.port() && replica.ip().equals(address.host())) {
                 return replica;
@@ -154,7 +154,7 @@ public final class Failover {
             return WAIT;
         }
         state = State.IN_PROGRESS;
-        var address = new Replication.Primary(synced.ip(), synced.port());
+        var address = new PrimaryAddress(synced.ip(), synced.port());
         target = Optional.of(address);
         return new Step.Follow(address, true);
     }

@@ -9,7 +9,7 @@ public interface PeerAddresses {
     PeerAddresses OF_LINKS =
             new PeerAddresses() {
                 @Override
-                public Address of(Replication.Primary primary) {
+                public Address of(PrimaryAddress primary) {
                     return new Address(primary.host(), primary.port());
                 }
 
@@ -21,7 +21,7 @@ public interface PeerAddresses {
 
     record Address(String host, int port) {}
 
-    Address of(Replication.Primary primary);
+    Address of(PrimaryAddress primary);
 
     Address of(ReplicaProgress replica);
 

@@ -11,10 +11,7 @@ import java.util.Optional;
 ///
 /// Thread: the node's loop.
 public final class PrimaryRole {
-    /// In REPLCONF ACK, the option after [ReplicaIdentity#OPTION]: the offset that the replica acknowledges as a member.
-    static final String MEMBER_OFFSET = "dunlin-offset";
-
-    private final Replication replication;
+    private final Roles roles;
     private final ReplicationState state;
     private final ReplicationHost host;
     private final ReplicaFeeds feeds;
@@ -24,11 +21,11 @@ public final class PrimaryRole {
     private boolean acksWanted;
 
     PrimaryRole(
-            Replication replication,
+            Roles roles,
             ReplicationState state,
             ReplicationHost host,
             ReplicaFeeds feeds) {
-        this.replication = replication;
+        this.roles = roles;
         this.state = state;
         this.host = host;
         this.feeds = feeds;
@@ -146,10 +143,7 @@ public final class PrimaryRole {
                 return Optional.empty();
             }
             if (option.equals("getack")) {
-                ReplicaLink current = replication.asReplica().link();
-                if (current != null && current.linkState() == LinkState.CONNECTED) {
-                    current.sendAck();
-                }
+                roles.acknowledge();
                 return Optional.empty();
             }
         }
@@ -185,7 +179,7 @@ public final class PrimaryRole {
                                     state.log().offset()));
         }
         waits.check(acks(), host.steadyMs());
-        replication.checkFailover();
+        roles.checkFailover();
     }
 
     /// PSYNC id offset [FAILOVER]. On success the feed writes the reply, so all replies before it must have been sent.
@@ -217,7 +211,7 @@ public final class PrimaryRole {
         if (refusal.isEmpty()) {
             session.attach(
                     feeds.psync(
-                            session.channel(), session.options(), request, replication.config()));
+                            session.channel(), session.options(), request, roles.config()));
         }
         return refusal;
     }
@@ -240,7 +234,7 @@ public final class PrimaryRole {
         if (!reader.isFollower()) {
             return Optional.empty();
         }
-        if (replication.isReplica()) {
+        if (roles.isReplica()) {
             return Optional.of("-NOMASTERLINK Only a primary has followers");
         }
         return reader.rdbOnly()
@@ -276,20 +270,20 @@ public final class PrimaryRole {
         }
         Optional<String> refusal = notReady().or(() -> notAdmitted(session));
         if (refusal.isEmpty()) {
-            session.attach(feeds.sync(session.channel(), session.options(), replication.config()));
+            session.attach(feeds.sync(session.channel(), session.options(), roles.config()));
         }
         return refusal;
     }
 
     /// The primary hands its role over to us with its PSYNC.
     private Optional<String> takeOver(String id) {
-        if (!replication.isReplica()) {
+        if (!roles.isReplica()) {
             return Optional.of("-ERR PSYNC FAILOVER can't be sent to a master.");
         }
         if (!ReplicationId.parse(id).equals(Optional.of(state.history().id()))) {
             return Optional.of("-ERR PSYNC FAILOVER replid must match my replid.");
         }
-        replication.promote();
+        roles.promote();
         return Optional.empty();
     }
 
@@ -298,10 +292,10 @@ public final class PrimaryRole {
             return Optional.of(
                     "-NOMASTERLINK Can't SYNC while a replica may have newer data than this restarted primary");
         }
-        if (replication.isFailingOver()) {
+        if (roles.isFailingOver()) {
             return Optional.of("-NOMASTERLINK Can't SYNC while failing over");
         }
-        return replication.isReplica() && replication.asReplica().linkState() != LinkState.CONNECTED
+        return roles.isReplica() && roles.linkState() != LinkState.CONNECTED
                 ? Optional.of("-NOMASTERLINK Can't SYNC while not connected with my master")
                 : Optional.empty();
     }

@@ -11,6 +11,9 @@ public record ReplicaIdentity(Member member, long term) {
     /// The option of REPLCONF that carries an identity.
     static final String OPTION = "dunlin-member";
 
+    /// In REPLCONF ACK, the option after [#OPTION]: the offset that the replica acknowledges as a member.
+    static final String OFFSET_OPTION = "dunlin-offset";
+
     /// {@return the identity in a text like that of [#toString], or null when it is not one}
     static @Nullable ReplicaIdentity parse(String text) {
         int colon = text.lastIndexOf(':');

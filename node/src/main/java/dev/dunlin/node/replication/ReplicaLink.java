@@ -269,7 +269,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
                     List.of(
                             ReplicaIdentity.OPTION,
                             identity.toString(),
-                            PrimaryRole.MEMBER_OFFSET,
+                            ReplicaIdentity.OFFSET_OPTION,
                             Long.toString(memberOffset)));
         }
         send(words);

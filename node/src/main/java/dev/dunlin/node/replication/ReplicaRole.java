@@ -22,7 +22,7 @@ public final class ReplicaRole {
     /// Stands for the time of a link that has never been up.
     public static final long NEVER_UP = -1;
 
-    private final Replication replication;
+    private final Roles roles;
     private final ReplicationState state;
     private final ReplicationHost host;
     private final EventLoop loop;
@@ -31,7 +31,7 @@ public final class ReplicaRole {
     private final DataAge age = new DataAge();
     private final SyncBackoff backoff = new SyncBackoff();
     private final OlderPrimaryCheck olderPrimary = new OlderPrimaryCheck();
-    private Replication.@Nullable Primary primary;
+    private @Nullable PrimaryAddress primary;
     private Optional<NodeId> primaryId = Optional.empty();
     private @Nullable NodeId ownId;
     private @Nullable ReplicaLink link;
@@ -45,19 +45,19 @@ public final class ReplicaRole {
     private long bytesToDrop;
 
     ReplicaRole(
-            Replication replication,
+            Roles roles,
             ReplicationState state,
             ReplicationHost host,
             EventLoop loop,
             ChannelFactory<? extends Channel> channels) {
-        this.replication = replication;
+        this.roles = roles;
         this.state = state;
         this.host = host;
         this.loop = loop;
         this.channels = channels;
     }
 
-    Replication.@Nullable Primary primary() {
+    @Nullable PrimaryAddress primary() {
         return primary;
     }
 
@@ -71,12 +71,12 @@ public final class ReplicaRole {
     }
 
     /// {@return whether this is another primary than before}
-    boolean differs(Replication.Primary wanted, Optional<NodeId> id) {
+    boolean differs(PrimaryAddress wanted, Optional<NodeId> id) {
         return !wanted.equals(primary) || !id.equals(primaryId);
     }
 
     /// Names the primary. [#begin] must follow.
-    void choose(Replication.Primary wanted, Optional<NodeId> id) {
+    void choose(PrimaryAddress wanted, Optional<NodeId> id) {
         primary = wanted;
         primaryId = id;
     }
@@ -135,7 +135,7 @@ public final class ReplicaRole {
 
     void tick(long steadyMs) {
         if (link != null) {
-            link.tick(steadyMs, replication.config().timeoutMs());
+            link.tick(steadyMs, roles.config().timeoutMs());
         }
         if (linkState() == LinkState.CONNECTED) {
             backoff.linkStillUp(steadyMs);
@@ -206,7 +206,7 @@ public final class ReplicaRole {
     }
 
     private boolean isRefusingPrimary() {
-        return replication.config().refusesOlderPrimary() && olderPrimary.isDetected();
+        return roles.config().refusesOlderPrimary() && olderPrimary.isDetected();
     }
 
     /// {@return how much of the shard's history the data contains, to compare replicas; 0 if that is not known}
@@ -261,21 +261,21 @@ public final class ReplicaRole {
     }
 
     void connect() {
-        Replication.Primary target = primary;
-        if (target == null || link != null || replication.isLeaving() || !mayFollow()) {
+        PrimaryAddress target = primary;
+        if (target == null || link != null || roles.isLeaving() || !mayFollow()) {
             return;
         }
         PsyncRequest request =
                 forgetHistory || isDiverged()
                         ? PsyncRequest.NOTHING
                         : PsyncRequest.after(state.history().id(), state.log().offset());
-        if (replication.isFailingOver()) {
+        if (roles.isFailingOver()) {
             request = request.handingOver();
         }
         ReplicaLink next =
                 new ReplicaLink(
                         state,
-                        replication.config(),
+                        roles.config(),
                         host,
                         loop,
                         linkOwner,
@@ -331,7 +331,7 @@ public final class ReplicaRole {
             if (from == link) {
                 if (entered == LinkState.CONNECTED || entered == LinkState.TRANSFER) {
                     // The target has accepted the role.
-                    replication.endFailover();
+                    roles.endFailover();
                 }
                 if (entered == LinkState.CONNECTED) {
                     lastLinkFailure = "";
@@ -378,7 +378,7 @@ public final class ReplicaRole {
             LOG.error(
                     "primary has older data: it may lack writes that this replica has, as after a"
                             + " restart from an older file. {} last_write_offset={} primary={}",
-                    replication.config().refusesOlderPrimary()
+                    roles.config().refusesOlderPrimary()
                             ? "This replica keeps its data. Run REPLICAOF NO ONE here to serve it,"
                                     + " or REPLICAOF with the same address to accept the loss."
                             : setsAside
@@ -386,7 +386,7 @@ public final class ReplicaRole {
                                     : "The full sync DELETES them here, because of maxmemory-policy or set-aside-max-size.",
                     olderPrimary.lastWriteOffset(),
                     primary);
-            return !replication.config().refusesOlderPrimary();
+            return !roles.config().refusesOlderPrimary();
         }
 
         @Override
@@ -401,13 +401,13 @@ public final class ReplicaRole {
                     state.log().offset(),
                     backoff.remainingMs(host.steadyMs()),
                     reason);
-            replication.asPrimary().closeFeeds();
+            roles.closeFeeds();
             host.diverged();
         }
 
         @Override
         public void onFullSync(ReplicaLink from) {
-            replication.asPrimary().closeFeeds();
+            roles.closeFeeds();
         }
 
         @Override
@@ -431,13 +431,13 @@ public final class ReplicaRole {
 
         @Override
         public void onNewHistory(ReplicaLink from) {
-            replication.asPrimary().closeFeeds();
+            roles.closeFeeds();
         }
 
         @Override
         public void onRefused(ReplicaLink from) {
             if (from == link) {
-                replication.abortFailover("Failover target rejected psync request");
+                roles.abortFailover("Failover target rejected psync request");
             }
         }
 

@@ -19,11 +19,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread: the node's loop. The owner calls [#tick] about ten times a second and [#endOfTurn] whenever a batch of commands is
 /// done, before replies are sent.
-public final class Replication implements AutoCloseable {
+public final class Replication implements Roles, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Replication.class);
-
-    /// A primary's address as REPLICAOF names it.
-    public record Primary(String host, int port) {}
 
     private final ReplicationHost host;
     private final ReplicationState state;
@@ -68,16 +65,37 @@ public final class Replication implements AutoCloseable {
         return asReplica;
     }
 
-    ReplicationConfig config() {
+    @Override
+    public ReplicationConfig config() {
         return config;
     }
 
-    boolean isLeaving() {
+    @Override
+    public boolean isLeaving() {
         return leaving;
     }
 
-    boolean isFailingOver() {
+    @Override
+    public boolean isFailingOver() {
         return failover.isUnderWay();
+    }
+
+    @Override
+    public LinkState linkState() {
+        return asReplica.linkState();
+    }
+
+    @Override
+    public void acknowledge() {
+        ReplicaLink link = asReplica.link();
+        if (link != null && link.linkState() == LinkState.CONNECTED) {
+            link.sendAck();
+        }
+    }
+
+    @Override
+    public void closeFeeds() {
+        asPrimary.closeFeeds();
     }
 
     /// {@return the log to which writes are appended}
@@ -126,10 +144,11 @@ public final class Replication implements AutoCloseable {
     }
 
     /// {@return the primary that this node follows, or empty when it is a primary itself}
-    public Optional<Primary> primary() {
+    public Optional<PrimaryAddress> primary() {
         return Optional.ofNullable(asReplica.primary());
     }
 
+    @Override
     public boolean isReplica() {
         return asReplica.primary() != null;
     }
@@ -241,7 +260,7 @@ public final class Replication implements AutoCloseable {
 
     /// REPLICAOF host port. The data is kept until the primary has decided between a partial and a full sync.
     public void follow(String primaryHost, int primaryPort) {
-        follow(new Primary(primaryHost, primaryPort), Optional.empty(), true);
+        follow(new PrimaryAddress(primaryHost, primaryPort), Optional.empty(), true);
     }
 
     /// Follows the primary of the configuration, at startup. Unlike REPLICAOF, this does not accept the loss of restored data.
@@ -257,10 +276,10 @@ public final class Replication implements AutoCloseable {
     ///
     /// @param sameShard whether the data may be that of the primary's shard. If not, only a full sync will do
     public void follow(NodeId id, String primaryHost, int primaryPort, boolean sameShard) {
-        follow(new Primary(primaryHost, primaryPort), Optional.of(id), sameShard);
+        follow(new PrimaryAddress(primaryHost, primaryPort), Optional.of(id), sameShard);
     }
 
-    private void follow(Primary wanted, Optional<NodeId> id, boolean sameShard) {
+    private void follow(PrimaryAddress wanted, Optional<NodeId> id, boolean sameShard) {
         if (!asReplica.differs(wanted, id)) {
             return;
         }
@@ -283,7 +302,7 @@ public final class Replication implements AutoCloseable {
         asReplica.connect();
     }
 
-    /// REPLICAOF NO ONE, or a won election: the node becomes a primary with a history of its own.
+    @Override
     public void promote() {
         if (!isReplica()) {
             return;
@@ -317,9 +336,7 @@ public final class Replication implements AutoCloseable {
         return refusal;
     }
 
-    /// Aborts a failover: this node stays the primary, or becomes it again.
-    ///
-    /// @return whether a failover was under way
+    @Override
     public boolean abortFailover(String reason) {
         if (!failover.isUnderWay()) {
             return false;
@@ -333,18 +350,20 @@ public final class Replication implements AutoCloseable {
         return true;
     }
 
-    void checkFailover() {
+    @Override
+    public void checkFailover() {
         switch (failover.next(feeds.acks(), log().offset(), host.steadyMs())) {
             case Failover.Step.Wait _ -> {}
             case Failover.Step.GiveUp(String reason) -> abortFailover(reason);
-            case Failover.Step.Follow(Primary target, boolean synced) -> {
+            case Failover.Step.Follow(PrimaryAddress target, boolean synced) -> {
                 LOG.info("failing over target={} synced={}", target, synced);
                 follow(target.host(), target.port());
             }
         }
     }
 
-    void endFailover() {
+    @Override
+    public void endFailover() {
         if (failover.isUnderWay()) {
             failover.end();
             writesPaused = false;

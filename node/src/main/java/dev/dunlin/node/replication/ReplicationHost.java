@@ -139,7 +139,7 @@ public interface ReplicationHost extends SpillHost {
     default void diverged() {}
 
     /// The node follows this primary from now on, or none.
-    default void primaryChanged(Optional<Replication.Primary> primary) {}
+    default void primaryChanged(Optional<PrimaryAddress> primary) {}
 
     /// Pauses writes while the role is being handed over, or resumes them.
     default void pauseWrites(boolean paused) {}

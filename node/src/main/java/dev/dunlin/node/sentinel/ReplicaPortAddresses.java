@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.sentinel;
 
+import dev.dunlin.node.replication.PrimaryAddress;
 import dev.dunlin.node.replication.PeerAddresses;
 import dev.dunlin.node.replication.ReplicaProgress;
 import dev.dunlin.node.replication.Replication;
@@ -13,7 +14,7 @@ import java.util.Optional;
 public record ReplicaPortAddresses(PeerAddresses others, Address ownPrimaryPort)
         implements PeerAddresses {
     @Override
-    public Address of(Replication.Primary primary) {
+    public Address of(PrimaryAddress primary) {
         return others.of(primary);
     }
 

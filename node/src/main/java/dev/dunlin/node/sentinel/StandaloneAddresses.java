@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.sentinel;
 
+import dev.dunlin.node.replication.PrimaryAddress;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.replication.PeerAddresses;
@@ -15,7 +16,7 @@ import dev.dunlin.node.replication.Replication;
 /// @param asSentinel whether the client uses the standalone port, and must find only the addresses that the Sentinel port names
 public record StandaloneAddresses(SentinelView view, boolean asSentinel) implements PeerAddresses {
     @Override
-    public Address of(Replication.Primary primary) {
+    public Address of(PrimaryAddress primary) {
         NodeView node = view.primary();
         return node == null
                 ? OF_LINKS.of(primary)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.node.replication.PrimaryAddress;
 import dev.dunlin.clusterbus.engine.CommitTracker.Stall;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
@@ -101,7 +102,7 @@ final class NodePolicy implements NodeState, PrimaryPort.Host {
     }
 
     @Override
-    public Optional<Replication.Primary> primary() {
+    public Optional<PrimaryAddress> primary() {
         return parts.clustered ? Optional.empty() : parts.replication.primary();
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.node.replication.PrimaryAddress;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.args.Args;
@@ -23,7 +24,7 @@ interface NodeState {
     boolean awaitsRole();
 
     /// {@return the primary to which this node may send clients; empty on a primary, and in a cluster, which has its own redirections}
-    Optional<Replication.Primary> primary();
+    Optional<PrimaryAddress> primary();
 
     /// {@return whether this node has given up its role in a FAILOVER, and its new primary has not taken it yet}
     boolean isHandingOver();

@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import dev.dunlin.node.replication.PrimaryAddress;
 import dev.dunlin.base.UserData;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.replication.ReplicatedCommand;
@@ -488,7 +489,7 @@ final class ReplicatedDataSet implements ReplicationHost {
 
     /// CONFIG GET and CONFIG REWRITE tell the primary of now, not that of the start. In a cluster, `nodes.conf` has the node's role.
     @Override
-    public void primaryChanged(Optional<Replication.Primary> now) {
+    public void primaryChanged(Optional<PrimaryAddress> now) {
         if (!settings.get(Directives.CLUSTER_ENABLED)) {
             settings.set(
                     Directives.REPLICA_OF,

@@ -7,6 +7,7 @@ import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
 import static dev.dunlin.node.command.args.Flag.PLAIN_ARGS;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
+import dev.dunlin.node.replication.PrimaryAddress;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
@@ -62,7 +63,7 @@ public final class FailoverCommands {
     private static Failover.Request parse(Args args) {
         long timeoutMs = 0;
         boolean force = false;
-        Replication.@Nullable Primary target = null;
+        @Nullable PrimaryAddress target = null;
         for (int i = 1; i < args.count(); i++) {
             if (args.is(i, "timeout") && i + 1 < args.count() && timeoutMs == 0) {
                 timeoutMs = args.longAt(++i);
@@ -73,7 +74,7 @@ public final class FailoverCommands {
                 // No replica has an impossible port, so there is no need to check it.
                 long port = args.longAt(i + 2);
                 target =
-                        new Replication.Primary(
+                        new PrimaryAddress(
                                 args.text(i + 1),
                                 Math.clamp(port, Integer.MIN_VALUE, Integer.MAX_VALUE));
                 i += 2;

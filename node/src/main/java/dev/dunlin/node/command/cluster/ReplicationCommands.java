@@ -13,6 +13,7 @@ import static dev.dunlin.node.command.args.Flag.PLAIN_ARGS;
 import static dev.dunlin.node.command.args.Flag.SKIP_AUDIT;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
+import dev.dunlin.node.replication.PrimaryAddress;
 import dev.dunlin.node.command.ClientPerspective;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
@@ -72,7 +73,7 @@ public final class ReplicationCommands {
         }
         int port = args.intAt(2, 0, 65535, INVALID_PORT);
         String host = args.text(1);
-        if (replication.primary().equals(Optional.of(new Replication.Primary(host, port)))) {
+        if (replication.primary().equals(Optional.of(new PrimaryAddress(host, port)))) {
             reply.simple(
                     replication.asReplica().followAgain()
                             ? "OK"
