@@ -389,7 +389,7 @@ final class CommandProcessor {
                 args.cacheKeyHash(requireNonNull(rows[i]).firstKey(), hashes[i], slots[i]);
             }
             Command called = called(rows[i]);
-            if (called != null && called.runsScripts(client) && !loop.isInTask()) {
+            if (called != null && client.runsScripts(called) && !loop.isInTask()) {
                 // It may have to serve the sockets while it runs.
                 ready.deferScript();
                 connection.makeReady();
@@ -426,7 +426,7 @@ final class CommandProcessor {
                 && !room.mayRun(reply.takenBytes(), called.has(Flag.WRITE))) {
             return false;
         }
-        if (!called.runsCommands(connection.client())) {
+        if (!connection.client().runsCommands(called)) {
             return run(connection, row);
         }
         long shape = called.isExec() ? connection.client().transaction().shape() : scriptShape();

@@ -35,14 +35,16 @@ public final class AccessControl {
     private static final RespError ONLY_MIGRATION =
             RespError.of("NOPERM an internal connection may only migrate slots");
 
-    private final CommandContext ctx;
+    private final CurrentCall ctx;
+    private final CommandAudit audit;
     private final Users users;
     private final UserSources sources;
     private final DenialLog log;
     private final CheckedCall call;
 
-    AccessControl(CommandContext ctx) {
+    AccessControl(CurrentCall ctx, CommandAudit audit, int databases) {
         this.ctx = ctx;
+        this.audit = audit;
         Settings settings = ctx.services().settings();
         users =
                 new Users(
@@ -53,7 +55,7 @@ public final class AccessControl {
                         ctx.services().heap().open());
         log = new DenialLog(ctx.services().heap().open());
         sources = new UserSources(users, settings);
-        call = new CheckedCall(ctx.keyspace().databases());
+        call = new CheckedCall(databases);
     }
 
     public Users users() {
@@ -124,7 +126,7 @@ public final class AccessControl {
         }
         if (!password.isEmpty()) {
             ctx.client().logIn(users.defaultUser());
-            ctx.audit().loggedIn(ctx.client(), command);
+            audit.loggedIn(ctx.client(), command);
         }
     }
 
@@ -143,7 +145,7 @@ public final class AccessControl {
         boolean internal = userName.equals(InternalSecret.USER) && ctx.services().clusterEnabled();
         if (internal && isInternalSecret(secret)) {
             ctx.client().logInInternally();
-            ctx.audit().loggedIn(ctx.client(), command);
+            audit.loggedIn(ctx.client(), command);
             return;
         }
         User user = internal ? null : users.authenticate(userName, secret);
@@ -159,17 +161,16 @@ public final class AccessControl {
             throw new CommandException(internal ? WRONG_SECRET : RespError.WRONG_PASS);
         }
         ctx.client().logIn(user);
-        ctx.audit().loggedIn(ctx.client(), command);
+        audit.loggedIn(ctx.client(), command);
     }
 
     /// The name of a user that does not exist is left out, because it may be a password in the wrong place.
     private void auditLogin(String command, String userName, boolean exists) {
-        ctx.audit()
-                .loginFailed(
-                        ctx.client(),
-                        exists ? userName : "",
-                        command,
-                        exists ? "password" : "unknown-user");
+        audit.loginFailed(
+                ctx.client(),
+                exists ? userName : "",
+                command,
+                exists ? "password" : "unknown-user");
     }
 
     private boolean isInternalSecret(String password) {
@@ -189,17 +190,14 @@ public final class AccessControl {
                 .ifPresentOrElse(
                         user -> {
                             client.logIn(user);
-                            ctx.audit().loggedIn(client, "");
+                            audit.loggedIn(client, "");
                         },
                         () ->
-                                ctx.audit()
-                                        .loginFailed(
-                                                client,
-                                                new String(
-                                                        names.getFirst().getBytes(UTF_8),
-                                                        ISO_8859_1),
-                                                "",
-                                                "certificate"));
+                                audit.loginFailed(
+                                        client,
+                                        new String(names.getFirst().getBytes(UTF_8), ISO_8859_1),
+                                        "",
+                                        "certificate"));
     }
 
     /// {@return why the client may not run or queue a command, or null when it may}
@@ -208,7 +206,7 @@ public final class AccessControl {
             if (command.has(Flag.ALLOW_INTERNAL)) {
                 return null;
             }
-            ctx.audit().denied(client, command, args, new Denial(Denial.Reason.COMMAND, 0));
+            audit.denied(client, command, args, new Denial(Denial.Reason.COMMAND, 0));
             return ONLY_MIGRATION;
         }
         if (isUnrestricted(client)) {
@@ -299,7 +297,7 @@ public final class AccessControl {
             note(
                     client,
                     new DenialLog.Event(denial.reason(), context(client), object, user.name()));
-            ctx.audit().denied(client, command, args, denial);
+            audit.denied(client, command, args, denial);
         }
         return denial;
     }

@@ -72,7 +72,8 @@ public final class ChangeListeners {
                         services.settings(),
                         () -> services.heldSlots().current().slots());
         this.blockedKeys =
-                new KeyWaiters(new Args(ctx.keyspace().index(), services.clusterEnabled()));
+                new KeyWaiters(
+                        services, new Args(ctx.keyspace().index(), services.clusterEnabled()));
     }
 
     // Changes
@@ -366,7 +367,7 @@ public final class ChangeListeners {
         // The keys of a script are remembered by the commands that it calls.
         if (tracker != null
                 && command.has(Flag.READONLY)
-                && !command.runsScripts(ctx.client())
+                && !ctx.client().runsScripts(command)
                 && tracker.remembers()) {
             command.forEachKey(
                     args,

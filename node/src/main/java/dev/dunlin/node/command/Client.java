@@ -548,6 +548,19 @@ public final class Client {
                 + (subscriber == null ? 0 : subscriber.waitingBytes());
     }
 
+    /// {@return whether its command runs a script, or queued commands of which one does}
+    public boolean runsScripts(Command command) {
+        return command.runsScripts()
+                || (command.isExec()
+                        && transaction.commands().stream().anyMatch(Command::runsScripts));
+    }
+
+    /// {@return whether its command runs other commands now, so that the size of the reply is unknown until data has changed}
+    public boolean runsCommands(Command command) {
+        return (command.isExec() || command.runsScripts())
+                && command.isExec() == transaction.isOpen();
+    }
+
     public Transaction transaction() {
         return transaction;
     }

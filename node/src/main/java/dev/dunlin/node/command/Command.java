@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
-import dev.dunlin.base.Invariant;
 import dev.dunlin.node.acl.Need;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.Flag;
@@ -31,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: owned by the node's loop.
 public final class Command {
+    /// What runs a command: always a `Handler`. The table only keeps it, so that rows and clients do not depend on the engine.
+    public interface Action {}
+
     private static final Set<Flag> DECIDED_BY_SCRIPTS =
             Set.of(Flag.WRITE, Flag.MAY_REPLICATE, Flag.DENYOOM, Flag.STALE);
 
@@ -38,7 +40,7 @@ public final class Command {
     private final String shortName;
     private final int arity;
     private final List<KeySpec> keySpecs;
-    private final Handler handler;
+    private final Action action;
     private long flagBits;
     private final List<String> categories;
     private final List<Command> subcommands;
@@ -78,11 +80,12 @@ public final class Command {
     private long rejected;
     private long failed;
 
-    private Command(
+    /// Families create their rows with `Rows`.
+    Command(
             String name,
             int arity,
             List<KeySpec> keySpecs,
-            Handler handler,
+            Action action,
             Set<Flag> flags,
             List<String> categories,
             List<Command> subcommands) {
@@ -90,7 +93,7 @@ public final class Command {
         this.shortName = name.substring(name.indexOf('|') + 1);
         this.arity = arity;
         this.keySpecs = keySpecs;
-        this.handler = handler;
+        this.action = action;
         this.event = KeyEvents.of(name);
         this.flagBits = flags.stream().mapToLong(Flag::bit).sum();
         long inherited = flags.stream().filter(f -> !f.isPrinted()).mapToLong(Flag::bit).sum();
@@ -120,87 +123,10 @@ public final class Command {
                         .toList();
     }
 
-    /// {@return a row like those that a module of Redis declares} It has one key, and its handler checks the arity.
-    public static Command ofModule(String name, Handler handler, String category, Flag... flags) {
-        return ofModule(name, -1, handler, category, flags);
-    }
-
-    /// Same, for a module that declares the arity.
-    public static Command ofModule(String name, int arity, Handler handler, Flag... flags) {
-        return ofModule(name, arity, handler, "", flags);
-    }
-
-    private static Command ofModule(
-            String name, int arity, Handler handler, String category, Flag... flags) {
-        Flag[] all = Arrays.copyOf(flags, flags.length + 1);
-        all[flags.length] = Flag.MODULE;
-        KeySpec key = KeySpec.first("RW", "access", "update");
-        return command(name, arity, key, handler, category, all);
-    }
-
-    /// A command with keys.
-    ///
-    /// @param arity exact number of arguments, including the name; `-n` means at least `n`
-    /// @param category the ACL category of its group, such as `string`; more may be given separated by spaces
-    public static Command command(
-            String name, int arity, KeySpec keys, Handler handler, String category, Flag... flags) {
-        return command(name, arity, List.of(keys), handler, category, flags);
-    }
-
-    /// A command without keys.
-    public static Command command(
-            String name, int arity, Handler handler, String category, Flag... flags) {
-        return command(name, arity, List.of(), handler, category, flags);
-    }
-
-    /// A command with several key specifications.
-    public static Command command(
-            String name,
-            int arity,
-            List<KeySpec> keys,
-            Handler handler,
-            String category,
-            Flag... flags) {
-        return new Command(name, arity, keys, handler, setOf(flags), split(category), List.of());
-    }
-
-    /// A command that only exists through its subcommands; their names are written `container|subcommand`.
-    public static Command container(
-            String name, int arity, String category, List<Command> subcommands, Flag... flags) {
-        Handler none =
-                (ctx, args, reply) -> {
-                    throw Invariant.broken("container " + name + " ran");
-                };
-        return new Command(
-                name, arity, List.of(), none, setOf(flags), split(category), subcommands);
-    }
-
-    /// A command that has subcommands and also does something without one.
-    public static Command container(
-            String name,
-            int arity,
-            Handler handler,
-            String category,
-            List<Command> subcommands,
-            Flag... flags) {
-        return new Command(
-                name, arity, List.of(), handler, setOf(flags), split(category), subcommands);
-    }
-
     private static CommandIndex indexOf(List<Command> subcommands) {
         Map<String, Command> byName = new HashMap<>();
         subcommands.forEach(subcommand -> byName.putIfAbsent(subcommand.shortName, subcommand));
         return new CommandIndex(byName);
-    }
-
-    private static Set<Flag> setOf(Flag[] flags) {
-        var set = EnumSet.noneOf(Flag.class);
-        set.addAll(Arrays.asList(flags));
-        return set;
-    }
-
-    private static List<String> split(String categories) {
-        return categories.isEmpty() ? List.of() : List.of(categories.split(" ", -1));
     }
 
     /// {@return the name in lower case; `container|subcommand` for a subcommand}
@@ -231,8 +157,8 @@ public final class Command {
         return keySpecs;
     }
 
-    public Handler handler() {
-        return handler;
+    public Action action() {
+        return action;
     }
 
     public boolean has(Flag flag) {
@@ -492,7 +418,7 @@ public final class Command {
     Command forGuards(Args args) {
         if (asksOnly != null && asksOnly.test(args)) {
             var question =
-                    new Command(name, arity, List.of(), handler, Set.of(), categories, subcommands);
+                    new Command(name, arity, List.of(), action, Set.of(), categories, subcommands);
             question.id = id;
             return question;
         }
@@ -507,7 +433,7 @@ public final class Command {
             Set<Flag> all = EnumSet.allOf(Flag.class);
             all.removeIf(flag -> !has(flag) || DECIDED_BY_SCRIPTS.contains(flag));
             all.addAll(declared);
-            variant = new Command(name, arity, keySpecs, handler, all, categories, subcommands);
+            variant = new Command(name, arity, keySpecs, action, all, categories, subcommands);
             variant.id = id;
             variant.reach = reach;
             variant.runsScripts = runsScripts;
@@ -516,17 +442,8 @@ public final class Command {
         return variant;
     }
 
-    /// {@return whether the command runs a script, or queued commands of which one does}
-    public boolean runsScripts(Client client) {
-        return runsScripts
-                || (isExec
-                        && client.transaction().commands().stream()
-                                .anyMatch(queued -> queued.runsScripts));
-    }
-
-    /// {@return whether it runs other commands now, so that the size of its reply is unknown until data has changed}
-    public boolean runsCommands(Client client) {
-        return (isExec || runsScripts) && isExec == client.transaction().isOpen();
+    public boolean runsScripts() {
+        return runsScripts;
     }
 
     /// Determines from the arguments what a call does with its key.

@@ -41,9 +41,9 @@ public final class CommandAudit {
                             Stream.of(setting.name(), setting.alias()).filter(Objects::nonNull))
                     .collect(Collectors.toUnmodifiableSet());
 
-    private final CommandContext ctx;
+    private final CurrentCall ctx;
 
-    CommandAudit(CommandContext ctx) {
+    CommandAudit(CurrentCall ctx) {
         this.ctx = ctx;
     }
 

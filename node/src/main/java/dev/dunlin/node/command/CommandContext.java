@@ -12,7 +12,6 @@ import dev.dunlin.node.command.link.CloseReason;
 import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.command.log.Effects;
 import dev.dunlin.node.command.stats.KeyspaceStats;
-import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.observe.KeySizeScan;
@@ -37,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// each change on.
 ///
 /// Thread: owned by the node's loop.
-public final class CommandContext {
+public final class CommandContext implements CurrentCall {
     /// What a lookup returns when there is no such key.
     public static final int MISSING = Allocator.NULL;
 
@@ -90,7 +89,7 @@ public final class CommandContext {
     private CommandContext(Keyspace keyspace, NodeServices services, Client nobody) {
         this.keyspace = keyspace;
         this.services = services;
-        this.access = new AccessControl(this);
+        this.access = new AccessControl(this, audit, keyspace.databases());
         this.stats = services.stats();
         this.client = nobody;
         this.database = keyspace.database(0);
@@ -204,11 +203,12 @@ public final class CommandContext {
         }
     }
 
-    /// {@return the node's other parts}
+    @Override
     public NodeServices services() {
         return services;
     }
 
+    @Override
     public Client client() {
         return client;
     }
@@ -224,12 +224,12 @@ public final class CommandContext {
         database = keyspace.database(number);
     }
 
-    /// {@return Unix time in milliseconds, for dates such as when a key expires; it does not change during a command or a transaction}
+    @Override
     public long unixMs() {
         return unixMs;
     }
 
-    /// {@return the time for durations and deadlines; see [NodeServices#steadyMs]}
+    @Override
     public long steadyMs() {
         return services.steadyMs();
     }
@@ -258,13 +258,13 @@ public final class CommandContext {
 
     /// Blocks the client. Its command runs again after one of the keys in `wish` has changed. Allowed only if [#mayBlock].
     public void block(Args args, KeyWaiters.Wish wish) {
-        listeners.blockedKeys().await(this, QueuedCommand.copyOf(running(), args), wish);
+        listeners.blockedKeys().await(client, QueuedCommand.copyOf(running(), args), wish);
     }
 
     /// Same as [#block(Args, KeyWaiters.Wish)], but the command that runs again is `command`. It is the client's command without
     /// arguments that depend on the time of the call, such as the id `$` of XREAD.
     public void block(byte[][] command, KeyWaiters.Wish wish) {
-        listeners.blockedKeys().await(this, QueuedCommand.copyOf(running(), command), wish);
+        listeners.blockedKeys().await(client, QueuedCommand.copyOf(running(), command), wish);
     }
 
     private Command running() {

@@ -2,7 +2,6 @@
 package dev.dunlin.node.command;
 
 import dev.dunlin.base.Invariant;
-import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
@@ -14,7 +13,6 @@ import dev.dunlin.node.command.log.CommandQueue;
 import dev.dunlin.node.command.log.Effects;
 import dev.dunlin.node.command.log.LogUnit;
 import dev.dunlin.node.command.log.WriteLog;
-import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.heap.HeapWatch;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -50,9 +48,6 @@ public final class CommandRunner {
     /// An earlier release logged this command after the libraries that it had changed. It is skipped in files and streams, because
     /// each node gets its stored configuration directly, and may have a newer one.
     private static final String LOGGED_BY_MISTAKE = "storedconfig";
-
-    private static final Set<String> END_A_WAIT =
-            Set.of("MOVED", "CROSSSLOT", "CLUSTERDOWN", "NOPERM");
 
     private final CommandTable table;
     private final CommandContext ctx;
@@ -132,7 +127,7 @@ public final class CommandRunner {
         this.removals = new Removals(ctx, log);
         this.internalErrors = new InternalErrors(ctx);
         ctx.runner(this);
-        ctx.listeners().blockedKeys().unchanged(this::hasChangedNothing);
+        ctx.listeners().blockedKeys().attach(new BlockedCalls(this, guards));
     }
 
     /// {@return what measures how long commands take}
@@ -264,7 +259,7 @@ public final class CommandRunner {
         if (ctx.listeners().blockedKeys().hasReady() && !inTransaction) {
             // A key may have expired during a long transaction or script.
             long nowMs = Math.max(unixMs, ctx.services().exactTime().toEpochMilli());
-            ctx.listeners().blockedKeys().serve(ctx, this, nowMs);
+            ctx.listeners().blockedKeys().serve(nowMs);
         }
         return true;
     }
@@ -419,21 +414,10 @@ public final class CommandRunner {
         return client.transaction().isOpen() && !command.has(Flag.NOT_QUEUED);
     }
 
-    /// {@return whether the command of a blocked client would have to wait if it arrived now, for example for a pause or a migration}
-    boolean isHeld(Client client, Command command, Args args) {
-        return guards.admit(ctx, client, command, args, true) == Guards.WAIT;
-    }
-
-    /// Runs the command of a blocked client again.
+    /// Runs the command of a blocked client again, after it has passed the checks.
     ///
     /// @return false if there is no room for its reply; then it has changed nothing
-    boolean retry(Client client, Command command, Args args, ReplyWriter reply) {
-        RespError refusal = guards.refusal(ctx, client, command, args);
-        if (refusal != null) {
-            countRefusedWait(command, refusal);
-            reply.error(refusal);
-            return true;
-        }
+    boolean callAgain(Client client, Command command, Args args, ReplyWriter reply) {
         callAlone(client, command, args, reply, true);
         if (runsAgain) {
             runsAgain = false;
@@ -445,41 +429,9 @@ public final class CommandRunner {
         return true;
     }
 
-    /// Checks clients that are blocked on keys; called at each tick. Serves those whose keys have
-    /// changed without a command, because they have expired, and those that have lacked room for
-    /// their reply. Redirects those whose slots this node does not serve any more, and refuses those
-    /// that have lost the ACL permission.
+    /// See [KeyWaiters#check].
     public void checkBlocked(long unixMs) {
-        ctx.listeners().blockedKeys().servePostponed(ctx, this, unixMs);
-        if (ctx.listeners().blockedKeys().hasReady()) {
-            ctx.listeners().blockedKeys().serve(ctx, this, unixMs);
-        }
-        if (!ctx.listeners().blockedKeys().isEmpty()) {
-            ctx.listeners()
-                    .blockedKeys()
-                    .redirect(
-                            ctx,
-                            unixMs,
-                            (client, command, args) -> {
-                                RespError refusal = guards.refusal(ctx, client, command, args);
-                                if (refusal == null || !endsWait(refusal)) {
-                                    return null;
-                                }
-                                countRefusedWait(command, refusal);
-                                return refusal;
-                            });
-        }
-    }
-
-    private static boolean endsWait(RespError refusal) {
-        return END_A_WAIT.contains(refusal.prefix())
-                || refusal.equals(RespError.STANDBY)
-                || refusal.equals(HeldSlots.REFUSAL);
-    }
-
-    private void countRefusedWait(Command command, RespError refusal) {
-        command.countRejectedAfterWait();
-        ctx.services().stats().countError(refusal);
+        ctx.listeners().blockedKeys().check(unixMs);
     }
 
     /// Runs a command that has passed all checks and logs what it changed.
@@ -512,7 +464,7 @@ public final class CommandRunner {
                 }
             }
             try {
-                command.handler().run(ctx, args, reply);
+                Rows.handlerOf(command).run(ctx, args, reply);
             } catch (CommandException e) {
                 if (e.error() != HeapRoom.FULL
                         || !client.fromPrimary()
@@ -520,7 +472,7 @@ public final class CommandRunner {
                     throw e;
                 }
                 reply.rewind(mark);
-                HeapRoom.withReserve(() -> command.handler().run(ctx, args, reply));
+                HeapRoom.withReserve(() -> Rows.handlerOf(command).run(ctx, args, reply));
             }
             failure = null;
             if (reply.errors() != errorsBefore && !command.isExec()) {
@@ -723,7 +675,7 @@ public final class CommandRunner {
         if (++commandsInside % COMMANDS_UNCHECKED == 0 && !heapOverfull) {
             heapOverfull = heap.isOverfull();
         }
-        reply.mayStop(command.has(Flag.READONLY) && !command.runsScripts(client));
+        reply.mayStop(command.has(Flag.READONLY) && !client.runsScripts(command));
         try {
             invoke(client, command, args, reply, false);
         } finally {

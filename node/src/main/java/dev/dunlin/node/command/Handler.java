@@ -11,6 +11,6 @@ import dev.dunlin.node.resp.ReplyWriter;
 ///
 /// Thread: called on the node's loop; must not block.
 @FunctionalInterface
-public interface Handler {
+public interface Handler extends Command.Action {
     void run(CommandContext ctx, Args args, ReplyWriter reply);
 }

@@ -178,7 +178,7 @@ public final class KeyRouting {
                 client,
                 command,
                 args,
-                (each, its) -> each.runsScripts(client) || mayUse(each, its, test));
+                (each, its) -> client.runsScripts(each) || mayUse(each, its, test));
     }
 
     /// Same, but a script that names keys counts for all keys of their slot, and for no others. A script without flags can still use
@@ -198,7 +198,7 @@ public final class KeyRouting {
                 command,
                 args,
                 (each, its) -> {
-                    if (!each.runsScripts(client)) {
+                    if (!client.runsScripts(each)) {
                         return mayUse(each, its, test);
                     }
                     if (!each.has(Flag.NO_MANDATORY_KEYS)) {

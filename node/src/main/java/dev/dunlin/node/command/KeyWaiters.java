@@ -20,11 +20,11 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +65,29 @@ public final class KeyWaiters {
         private Need need(int key) {
             return new Need(kinds, alsoWithoutKey, conditions.get(key));
         }
+    }
+
+    /// What runs the commands of waiting clients.
+    public interface Engine {
+        /// Switches to the client whose command runs next.
+        void enter(Client client, long unixMs);
+
+        /// {@return whether the key has a value of one of these kinds}
+        boolean holds(KeyName key, IntPredicate kinds);
+
+        /// {@return whether the command would have to wait if it arrived now, for example for a pause or a migration}
+        boolean isHeld(Client client, Command command, Args args);
+
+        /// Runs the command again.
+        ///
+        /// @return false if there is no room for its reply; then it has changed nothing
+        boolean retry(Client client, Command command, Args args, ReplyWriter reply);
+
+        /// {@return whether that command has changed nothing so far}
+        boolean hasChangedNothing();
+
+        /// {@return the error that ends the wait, such as a redirect to another node, or null if the client may stay}
+        @Nullable RespError endOfWait(Client client, Command command, Args args);
     }
 
     /// What the clients of one queue have in common.
@@ -146,6 +169,7 @@ public final class KeyWaiters {
         }
     }
 
+    private final NodeServices services;
     private final Args args;
     private final ReplyWriter reply = new ReplyWriter(PooledByteBufAllocator.DEFAULT);
     private final Map<KeyName, Map<Need, SequencedSet<Waiter>>> byKey = new HashMap<>();
@@ -161,18 +185,25 @@ public final class KeyWaiters {
     private final Set<KeyName> postponed = new LinkedHashSet<>();
 
     private final EqualAnswers answers = new EqualAnswers();
+    private @Nullable Engine engine;
     private @Nullable Waiter trying;
     private long arrivals;
     private boolean admissionChanged;
 
     /// @param args used only by this class
-    KeyWaiters(Args args) {
+    KeyWaiters(NodeServices services, Args args) {
+        this.services = services;
         this.args = args;
     }
 
-    /// Sets what knows whether a command that is tried again has changed nothing so far.
-    void unchanged(BooleanSupplier test) {
-        reply.unchanged(test);
+    /// Must be called before a client waits.
+    void attach(Engine runner) {
+        engine = runner;
+        reply.unchanged(runner::hasChangedNothing);
+    }
+
+    private Engine engine() {
+        return Objects.requireNonNull(engine);
     }
 
     /// {@return whether no client is waiting} Writes check this first, because then they need not copy the key.
@@ -201,16 +232,15 @@ public final class KeyWaiters {
         admissionChanged = true;
     }
 
-    /// Blocks the client of `ctx`, whose command has found nothing.
+    /// Blocks a client whose command has found nothing.
     ///
     /// @param command the command to retry; released here if the client was waiting before and this
     ///     was another try
-    void await(CommandContext ctx, QueuedCommand command, Wish wish) {
-        Client client = ctx.client();
+    void await(Client client, QueuedCommand command, Wish wish) {
         Waiter again = trying;
         if (again != null && again.client == client) {
             again.asksAgain = true;
-            retryAfter(ctx, again, wish.retryMs);
+            retryAfter(again, wish.retryMs);
             command.release();
             return;
         }
@@ -230,22 +260,20 @@ public final class KeyWaiters {
         }
         countAlsoDeleted(waiter, 1);
         client.block(waiter);
-        retryAfter(ctx, waiter, wish.retryMs);
+        retryAfter(waiter, wish.retryMs);
         if (wish.timeoutMs > 0) {
-            waiter.timer =
-                    ctx.services().after(wish.timeoutMs, () -> waiter.end(waiter.wish.timedOut));
+            waiter.timer = services.after(wish.timeoutMs, () -> waiter.end(waiter.wish.timedOut));
         }
     }
 
     /// Treats the waiter's first key as changed after a time. The command runs again after the next command of any client, or at the next tick.
-    private void retryAfter(CommandContext ctx, Waiter waiter, long delayMs) {
+    private void retryAfter(Waiter waiter, long delayMs) {
         if (waiter.retryTimer != null) {
             waiter.retryTimer.cancel();
         }
         if (delayMs > 0) {
             waiter.retryTimer =
-                    ctx.services()
-                            .after(delayMs, () -> ready.putIfAbsent(waiter.keys.getFirst(), true));
+                    services.after(delayMs, () -> ready.putIfAbsent(waiter.keys.getFirst(), true));
         }
     }
 
@@ -266,38 +294,37 @@ public final class KeyWaiters {
 
     /// Tries the commands of the clients whose keys have changed. If such a command changes further
     /// keys, the clients that wait for those follow.
-    void serve(CommandContext ctx, CommandRunner runner, long unixMs) {
+    void serve(long unixMs) {
         try {
             while (!ready.isEmpty()) {
                 var next = ready.pollFirstEntry();
-                serve(next.getKey(), ctx, runner, unixMs, next.getValue());
+                serve(next.getKey(), unixMs, next.getValue());
             }
         } finally {
             answers.clear();
         }
         if (admissionChanged) {
             admissionChanged = false;
-            runner.checkBlocked(unixMs);
+            check(unixMs);
         }
     }
 
     /// Tries the clients of postponed keys again.
-    void servePostponed(CommandContext ctx, CommandRunner runner, long unixMs) {
+    private void servePostponed(long unixMs) {
         if (postponed.isEmpty()) {
             return;
         }
         List<KeyName> keys = List.copyOf(postponed);
         postponed.clear();
         try {
-            keys.forEach(key -> serve(key, ctx, runner, unixMs, true));
+            keys.forEach(key -> serve(key, unixMs, true));
         } finally {
             answers.clear();
         }
     }
 
     /// @param late whether no write has just run on the key, so that writes may be held now
-    private void serve(
-            KeyName key, CommandContext ctx, CommandRunner runner, long unixMs, boolean late) {
+    private void serve(KeyName key, long unixMs, boolean late) {
         var heads = new PriorityQueue<Head>();
         for (SequencedSet<Waiter> queue : byKey.getOrDefault(key, Map.of()).values()) {
             heads.add(new Head(queue.getFirst(), queue));
@@ -306,11 +333,10 @@ public final class KeyWaiters {
             Head head = heads.remove();
             Waiter waiter = head.waiter;
             if (waiter.waiting) {
-                ctx.enter(waiter.client, unixMs);
-                if (!ctx.finder().holds(key, waiter.wish.kinds) && !waiter.wish.alsoWithoutKey) {
+                engine().enter(waiter.client, unixMs);
+                if (!engine().holds(key, waiter.wish.kinds) && !waiter.wish.alsoWithoutKey) {
                     waiter.client.link().room().stopWaiting();
-                } else if ((late && isHeld(runner, waiter))
-                        || !tryWithRoom(key, ctx, runner, waiter)) {
+                } else if ((late && isHeld(waiter)) || !tryWithRoom(key, waiter)) {
                     postponed.add(key);
                 }
             }
@@ -320,36 +346,35 @@ public final class KeyWaiters {
         }
     }
 
-    private boolean isHeld(CommandRunner runner, Waiter waiter) {
+    private boolean isHeld(Waiter waiter) {
         waiter.command.bindTo(args);
-        return runner.isHeld(waiter.client, waiter.command.command(), args);
+        return engine().isHeld(waiter.client, waiter.command.command(), args);
     }
 
     /// {@return false if the client has to wait until there is room for its reply}
-    private boolean tryWithRoom(
-            KeyName key, CommandContext ctx, CommandRunner runner, Waiter waiter) {
+    private boolean tryWithRoom(KeyName key, Waiter waiter) {
         ClientRoom room = waiter.client.link().room();
         if (room.isWaiting()) {
             return false;
         }
-        if (retry(runner, waiter)) {
+        if (retry(waiter)) {
             return true;
         }
         room.whenFree(() -> {
             ready.putIfAbsent(key, true);
-            serve(ctx, runner, ctx.services().exactTime().toEpochMilli());
+            serve(services.exactTime().toEpochMilli());
         });
         return false;
     }
 
     /// {@return false if there was no room for the reply}
-    private boolean retry(CommandRunner runner, Waiter waiter) {
+    private boolean retry(Waiter waiter) {
         waiter.command.bindTo(args);
         waiter.asksAgain = false;
         trying = waiter;
         reply.begin(waiter.client.resp3(), waiter.client.link().room());
         try {
-            if (!runner.retry(waiter.client, waiter.command.command(), args, reply)) {
+            if (!engine().retry(waiter.client, waiter.command.command(), args, reply)) {
                 reply.finish(ByteBuf::release);
                 return false;
             }
@@ -386,28 +411,26 @@ public final class KeyWaiters {
         return true;
     }
 
-    /// Ends the wait of clients whose keys this node does not serve any more.
-    ///
-    /// @param redirect returns the error for a client that must go to another node, or null when it may stay
-    void redirect(CommandContext ctx, long unixMs, Redirect redirect) {
+    /// Called at each tick. Serves the clients whose keys have changed without a command, because they have expired, and those that have
+    /// lacked room for their reply. Redirects those whose slots this node does not serve any more, and refuses those that have lost the ACL
+    /// permission.
+    public void check(long unixMs) {
+        servePostponed(unixMs);
+        if (hasReady()) {
+            serve(unixMs);
+        }
         for (Waiter waiter : List.copyOf(all)) {
             if (!waiter.waiting) {
                 // The next command of a redirected client has ended this wait.
                 continue;
             }
-            ctx.enter(waiter.client, unixMs);
+            engine().enter(waiter.client, unixMs);
             waiter.command.bindTo(args);
-            RespError elsewhere = redirect.of(waiter.client, waiter.command.command(), args);
-            if (elsewhere != null) {
-                waiter.end(out -> out.error(elsewhere));
+            RespError refusal = engine().endOfWait(waiter.client, waiter.command.command(), args);
+            if (refusal != null) {
+                waiter.end(out -> out.error(refusal));
             }
         }
-    }
-
-    /// Checks whether a blocked command belongs to another node.
-    @FunctionalInterface
-    interface Redirect {
-        @Nullable RespError of(Client client, Command command, Args args);
     }
 
     private void remove(Waiter waiter) {

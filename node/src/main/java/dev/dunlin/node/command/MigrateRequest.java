@@ -8,6 +8,7 @@ import dev.dunlin.node.resp.RespError;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /// The arguments of MIGRATE: `MIGRATE host port key|"" db timeout [COPY] [REPLACE] [AUTH pw|AUTH2 user pw] [KEYS k ...]`.
 ///
@@ -76,8 +77,9 @@ public record MigrateRequest(
 
     /// Reads the arguments.
     ///
+    /// @param exists looks up the key at a position
     /// @throws CommandException when the arguments are not valid
-    public static MigrateRequest parse(CommandContext ctx, Args args) {
+    public static MigrateRequest parse(Args args, int fromDatabase, IntPredicate exists) {
         boolean copy = false;
         boolean replace = false;
         List<byte[]> authentication = new ArrayList<>();
@@ -117,8 +119,7 @@ public record MigrateRequest(
         }
         List<byte[]> keys = new ArrayList<>();
         for (int i = firstKey; i <= lastKey; i++) {
-            int ref = FieldExpiry.seenEntry(ctx, args, i, ctx.read(args, i));
-            if (ref != CommandContext.MISSING) {
+            if (exists.test(i)) {
                 keys.add(args.copy(i));
             }
         }
@@ -128,7 +129,7 @@ public record MigrateRequest(
                 timeoutMs,
                 copy,
                 replace,
-                ctx.database().number(),
+                fromDatabase,
                 keys);
     }
 }

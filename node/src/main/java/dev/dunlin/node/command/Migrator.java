@@ -30,7 +30,7 @@ public interface Migrator {
     }
 
     /// Starts the transfer. `onDone` is called in any case, with the outcome.
-    void send(CommandContext context, MigrateRequest request, Consumer<Answer> onDone);
+    void send(MigrateRequest request, Consumer<Answer> onDone);
 
     /// Tries held commands again in the next turn of the loop, because a RESTORE among them has more to do.
     void retryHeldSoon();

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
-import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.audit.AuditLog;
 import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.backup.NodeRecords;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.stats.KeyspaceStats;
+import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.feed.ChangeFeed;
 import dev.dunlin.node.heap.HeapAccount;

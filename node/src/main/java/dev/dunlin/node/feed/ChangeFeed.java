@@ -260,9 +260,7 @@ public final class ChangeFeed {
     private long backlogBytes() {
         long limit = settings.get(Directives.MAX_MEMORY);
         return Math.min(
-                Math.min(
-                        settings.get(Directives.CHANGE_FEED_BACKLOG_BYTES),
-                        shares.logBytes() / 2),
+                Math.min(settings.get(Directives.CHANGE_FEED_BACKLOG_BYTES), shares.logBytes() / 2),
                 limit == 0 ? Long.MAX_VALUE : limit / BACKLOG_PART);
     }
 

@@ -13,7 +13,6 @@ import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.command.args.NativeCopy;
 import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.command.support.ExpiryTime;
-import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.replication.Replication;

@@ -53,6 +53,7 @@ public final class KeyMigrator implements Migrator {
     }
 
     private final NodeLoop loop;
+    private final CommandContext commands;
     private final ChannelFactory<Channel> sockets;
     private final Arrivals arrivals;
     private final Set<KeyName> underWay = new HashSet<>();
@@ -60,8 +61,13 @@ public final class KeyMigrator implements Migrator {
     private final IdleLinks links = new IdleLinks();
     private boolean retryDue;
 
-    public KeyMigrator(NodeLoop loop, ChannelFactory<Channel> sockets, Arrivals arrivals) {
+    public KeyMigrator(
+            NodeLoop loop,
+            CommandContext commands,
+            ChannelFactory<Channel> sockets,
+            Arrivals arrivals) {
         this.loop = loop;
+        this.commands = commands;
         this.sockets = sockets;
         this.arrivals = arrivals;
     }
@@ -105,10 +111,10 @@ public final class KeyMigrator implements Migrator {
     }
 
     @Override
-    public void send(CommandContext context, MigrateRequest request, Consumer<Answer> onDone) {
+    public void send(MigrateRequest request, Consumer<Answer> onDone) {
         request.keys().forEach(key -> underWay.add(name(request, key)));
         Channel link = links.take(request.session());
-        var transfer = new Transfer(context, request, onDone, link != null);
+        var transfer = new Transfer(request, onDone, link != null);
         transfers.add(transfer);
         if (link != null) {
             link.pipeline().addLast(transfer);
@@ -152,7 +158,6 @@ public final class KeyMigrator implements Migrator {
 
     /// One MIGRATE: its connection, and the replies that are still to come.
     private final class Transfer extends SimpleChannelInboundHandler<ByteBuf> {
-        private final CommandContext commands;
         private final MigrateRequest request;
         private final Consumer<Answer> onDone;
         private final ReplyLines lines = new ReplyLines(LINE_BYTES_MAX);
@@ -171,12 +176,7 @@ public final class KeyMigrator implements Migrator {
         /// Whether the connection has been used before and has not answered yet, so that the other node may have closed it just now.
         private boolean reused;
 
-        Transfer(
-                CommandContext commands,
-                MigrateRequest request,
-                Consumer<Answer> onDone,
-                boolean reused) {
-            this.commands = commands;
+        Transfer(MigrateRequest request, Consumer<Answer> onDone, boolean reused) {
             this.keys = new OutgoingKeys(commands, request);
             this.request = request;
             this.onDone = onDone;
@@ -307,7 +307,7 @@ public final class KeyMigrator implements Migrator {
                 // Nothing has arrived, or the target refuses the same keys again.
                 stopWaiting();
                 transfers.remove(this);
-                var again = new Transfer(commands, request, onDone, false);
+                var again = new Transfer(request, onDone, false);
                 transfers.add(again);
                 connect(again, request);
                 return;

@@ -91,8 +91,7 @@ public final class Snapshots {
     }
 
     private SnapshotMemoryRules currentRules() {
-        return new SnapshotMemoryRules(
-                settings.get(Directives.MAX_MEMORY), shares.snapshotBytes());
+        return new SnapshotMemoryRules(settings.get(Directives.MAX_MEMORY), shares.snapshotBytes());
     }
 
     /// {@return whether a snapshot for this use may start now} Cleaning up after an abandoned snapshot may take a moment, and a

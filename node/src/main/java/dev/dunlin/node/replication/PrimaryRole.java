@@ -20,11 +20,7 @@ public final class PrimaryRole {
     private boolean keepsBacklog;
     private boolean acksWanted;
 
-    PrimaryRole(
-            Roles roles,
-            ReplicationState state,
-            ReplicationHost host,
-            ReplicaFeeds feeds) {
+    PrimaryRole(Roles roles, ReplicationState state, ReplicationHost host, ReplicaFeeds feeds) {
         this.roles = roles;
         this.state = state;
         this.host = host;
@@ -210,8 +206,7 @@ public final class PrimaryRole {
                         .or(() -> notFollowable(session.options(), request));
         if (refusal.isEmpty()) {
             session.attach(
-                    feeds.psync(
-                            session.channel(), session.options(), request, roles.config()));
+                    feeds.psync(session.channel(), session.options(), request, roles.config()));
         }
         return refusal;
     }

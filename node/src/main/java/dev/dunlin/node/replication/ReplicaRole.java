@@ -274,14 +274,7 @@ public final class ReplicaRole {
         }
         ReplicaLink next =
                 new ReplicaLink(
-                        state,
-                        roles.config(),
-                        host,
-                        loop,
-                        linkOwner,
-                        ownId,
-                        primaryId,
-                        request);
+                        state, roles.config(), host, loop, linkOwner, ownId, primaryId, request);
         link = next;
         next.throttle(throttled);
         host.linkChanged(LinkState.CONNECTING);

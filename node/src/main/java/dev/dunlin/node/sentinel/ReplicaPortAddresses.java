@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.sentinel;
 
-import dev.dunlin.node.replication.PrimaryAddress;
 import dev.dunlin.node.replication.PeerAddresses;
+import dev.dunlin.node.replication.PrimaryAddress;
 import dev.dunlin.node.replication.ReplicaProgress;
 import dev.dunlin.node.replication.Replication;
 import java.util.Optional;

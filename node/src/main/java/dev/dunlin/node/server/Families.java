@@ -2,6 +2,7 @@
 package dev.dunlin.node.server;
 
 import dev.dunlin.node.command.Command;
+import dev.dunlin.node.command.Rows;
 import dev.dunlin.node.command.TransactionCommands;
 import dev.dunlin.node.command.acl.AclCommands;
 import dev.dunlin.node.command.array.ArrayCommands;
@@ -146,7 +147,7 @@ public final class Families {
                         "psubscribe",
                         "unsubscribe",
                         "punsubscribe"),
-                List.of(Command.container("client", -2, "", ofClient)));
+                List.of(Rows.container("client", -2, "", ofClient)));
     }
 
     private static List<Command> only(List<Command> rows, String... names) {

@@ -288,7 +288,8 @@ final class NodeParts {
                 new Snapshots(
                         loop,
                         keyspace,
-                        settings, shares,
+                        settings,
+                        shares,
                         memory,
                         diskBudget,
                         background,
@@ -305,7 +306,7 @@ final class NodeParts {
         changeFeed = new ChangeFeed(keyspace, replication, settings, shares, feedHost, random);
         writeLog.beforeWrite(changeFeed::beforeWrite);
         ArrivedKeys arrivedKeys = newArrivedKeys();
-        migrator = new KeyMigrator(loop, network::toPeer, arrivedKeys);
+        migrator = new KeyMigrator(loop, context, network::toPeer, arrivedKeys);
         slotMigrator = newSlotMoves(arrivedKeys);
 
         expiryAndReclaim = newExpiryAndReclaim();
@@ -367,7 +368,8 @@ final class NodeParts {
         primaryPort =
                 new PrimaryPort(
                         loop,
-                        settings, shares,
+                        settings,
+                        shares,
                         network,
                         server.admission(),
                         clients,
@@ -558,7 +560,8 @@ final class NodeParts {
     private MemoryLimit newMemoryLimit() {
         return new MemoryLimit(
                 loop,
-                settings, shares,
+                settings,
+                shares,
                 keyspace,
                 runner,
                 log,
@@ -602,7 +605,8 @@ final class NodeParts {
         var bases = new AofBases(loop, settings, keyspace, snapshots, replication::cut, background);
         return new AppendOnlyFile(
                 loop,
-                settings, shares,
+                settings,
+                shares,
                 replication,
                 snapshots,
                 loadProgress,

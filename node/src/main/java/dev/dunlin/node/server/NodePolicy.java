@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
-import dev.dunlin.node.replication.PrimaryAddress;
 import dev.dunlin.clusterbus.engine.CommitTracker.Stall;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
@@ -12,7 +11,7 @@ import dev.dunlin.node.lossless.InSyncMember;
 import dev.dunlin.node.relay.PrimaryPort;
 import dev.dunlin.node.replication.Failover;
 import dev.dunlin.node.replication.LinkState;
-import dev.dunlin.node.replication.Replication;
+import dev.dunlin.node.replication.PrimaryAddress;
 import dev.dunlin.node.resp.RespError;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
-import dev.dunlin.node.replication.PrimaryAddress;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.lossless.InSyncMember;
-import dev.dunlin.node.replication.Replication;
+import dev.dunlin.node.replication.PrimaryAddress;
 import dev.dunlin.node.resp.RespError;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

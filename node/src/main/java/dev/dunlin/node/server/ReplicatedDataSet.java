@@ -4,7 +4,6 @@ package dev.dunlin.node.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import dev.dunlin.node.replication.PrimaryAddress;
 import dev.dunlin.base.UserData;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.replication.ReplicatedCommand;
@@ -32,8 +31,8 @@ import dev.dunlin.node.persistence.snapshot.SnapshotForm;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.replication.InSyncPolicy;
 import dev.dunlin.node.replication.LinkState;
+import dev.dunlin.node.replication.PrimaryAddress;
 import dev.dunlin.node.replication.ReplicaOptions;
-import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.replication.ReplicationHost;
 import dev.dunlin.node.replication.SnapshotCut;
 import dev.dunlin.node.replication.SnapshotSource;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
-import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.audit.AuditLog;
 import dev.dunlin.node.backup.HeldSlots;
@@ -16,6 +15,7 @@ import dev.dunlin.node.command.NodeServices;
 import dev.dunlin.node.command.Shutdown;
 import dev.dunlin.node.command.SlotMigrations;
 import dev.dunlin.node.command.stats.KeyspaceStats;
+import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.feed.ChangeFeed;

@@ -3,7 +3,6 @@ package dev.dunlin.node.command;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.audit.AuditLog;
 import dev.dunlin.node.backup.HeldSlots;
@@ -14,6 +13,7 @@ import dev.dunlin.node.command.link.ClientLink;
 import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.command.log.WriteLog;
 import dev.dunlin.node.command.stats.KeyspaceStats;
+import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.feed.ChangeFeed;

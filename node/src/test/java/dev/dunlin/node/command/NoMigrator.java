@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 /// For a harness, which has no other nodes.
 final class NoMigrator implements Migrator {
     @Override
-    public void send(CommandContext context, MigrateRequest request, Consumer<Answer> onDone) {
+    public void send(MigrateRequest request, Consumer<Answer> onDone) {
         throw new UnsupportedOperationException("the harness has no other nodes");
     }
 

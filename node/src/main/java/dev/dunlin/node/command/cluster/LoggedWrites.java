@@ -71,7 +71,7 @@ final class LoggedWrites {
         // Some reads change how a value is stored, and are logged for that.
         return command.hasKeys()
                 && (command.has(Flag.WRITE) || command.has(Flag.READONLY))
-                && !command.runsScripts(ctx.client())
+                && !ctx.client().runsScripts(command)
                 && !command.name().equals("migrate");
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.cluster;
 
-import static dev.dunlin.node.command.Command.command;
+import static dev.dunlin.node.command.Rows.command;
 import static dev.dunlin.node.command.args.Flag.ADMIN;
 import static dev.dunlin.node.command.args.Flag.ALLOW_BUSY;
 import static dev.dunlin.node.command.args.Flag.FAST;
@@ -13,7 +13,6 @@ import static dev.dunlin.node.command.args.Flag.PLAIN_ARGS;
 import static dev.dunlin.node.command.args.Flag.SKIP_AUDIT;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
-import dev.dunlin.node.replication.PrimaryAddress;
 import dev.dunlin.node.command.ClientPerspective;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
@@ -22,6 +21,7 @@ import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.replication.Failover;
 import dev.dunlin.node.replication.LinkState;
 import dev.dunlin.node.replication.PeerAddresses;
+import dev.dunlin.node.replication.PrimaryAddress;
 import dev.dunlin.node.replication.PsyncHandshake;
 import dev.dunlin.node.replication.ReplicaProgress;
 import dev.dunlin.node.replication.ReplicaSession;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.connection;
 
-import static dev.dunlin.node.command.Command.command;
-import static dev.dunlin.node.command.Command.container;
+import static dev.dunlin.node.command.Rows.command;
+import static dev.dunlin.node.command.Rows.container;
 import static dev.dunlin.node.command.args.Flag.ADMIN;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.NOSCRIPT;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.generic;
 
-import static dev.dunlin.node.command.Command.command;
+import static dev.dunlin.node.command.Rows.command;
 import static dev.dunlin.node.command.args.Flag.ASKING;
 import static dev.dunlin.node.command.args.Flag.DENYOOM;
 import static dev.dunlin.node.command.args.Flag.READONLY;
@@ -188,7 +188,13 @@ public final class MigrationCommands {
     }
 
     private static void migrate(CommandContext ctx, Args args, ReplyWriter reply) {
-        MigrateRequest request = MigrateRequest.parse(ctx, args);
+        MigrateRequest request =
+                MigrateRequest.parse(
+                        args,
+                        ctx.database().number(),
+                        key ->
+                                FieldExpiry.seenEntry(ctx, args, key, ctx.read(args, key))
+                                        != CommandContext.MISSING);
         if (ctx.inTransaction() || ctx.client().isScript()) {
             throw new CommandException(RespError.NOT_IN_MULTI);
         }
@@ -197,9 +203,7 @@ public final class MigrationCommands {
             return;
         }
         Client client = ctx.client();
-        ctx.services()
-                .migrator()
-                .send(ctx, request, answer -> client.link().endWait(answer::write));
+        ctx.services().migrator().send(request, answer -> client.link().endWait(answer::write));
         // There is nothing to cancel if the client disconnects: the keys are in transit, and no
         // command may change them until it is known whether they have arrived.
         client.block(ClientWait.UNTIL_ANSWERED);

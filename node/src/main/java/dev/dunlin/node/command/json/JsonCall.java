@@ -6,7 +6,6 @@ import static dev.dunlin.node.command.args.CommandException.check;
 import dev.dunlin.formats.replication.RedisJsonMark;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
-import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.jsonpath.Ambiguity;
 import dev.dunlin.node.jsonpath.Dialect;
 import dev.dunlin.node.jsonpath.JsonPath;

@@ -9,6 +9,7 @@ import static dev.dunlin.node.command.args.Flag.WRITE;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.Handler;
+import dev.dunlin.node.command.Rows;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
@@ -80,7 +81,7 @@ public final class JsonCommands {
 
     private Command read(String name, int arity, KeySpec keys, JsonHandler handler) {
         Handler reading = (ctx, args, reply) -> run(handler, false, ctx, args, reply);
-        return Command.command(name, arity, keys, reading, CATEGORY, READONLY, MODULE);
+        return Rows.command(name, arity, keys, reading, CATEGORY, READONLY, MODULE);
     }
 
     private Command write(String name, int arity, KeySpec keys, JsonHandler handler, Flag... more) {
@@ -91,7 +92,7 @@ public final class JsonCommands {
                 };
         Flag[] flags =
                 Stream.concat(Stream.of(WRITE, MODULE), Stream.of(more)).toArray(Flag[]::new);
-        return Command.command(name, arity, keys, writing, CATEGORY, flags);
+        return Rows.command(name, arity, keys, writing, CATEGORY, flags);
     }
 
     private void run(

@@ -2,7 +2,6 @@
 package dev.dunlin.node.command.json;
 
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.config.BufferShares;
 
 /// How many bytes [PortableLog] may still add to the running command, transaction or script. A longer one could not be
 /// read by a replica, or from the append-only file.

@@ -14,7 +14,6 @@ import dev.dunlin.node.command.CommandRunner;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
-import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.loop.BufferMemory;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
@@ -105,7 +104,8 @@ final class ScriptCalls {
         this.loadsStoredLibrary = loadsStoredLibrary;
         this.ctx = ctx;
         this.bufferBytesMax = ctx.services().bufferShares().clientBytes();
-        this.replyBytesMax = Math.min(Math.min(bufferBytesMax, Integer.MAX_VALUE), 2 * HeapBudget.maxBytes());
+        this.replyBytesMax =
+                Math.min(Math.min(bufferBytesMax, Integer.MAX_VALUE), 2 * HeapBudget.maxBytes());
         this.client = client;
         this.args = new Args(ctx.keyspace().index(), ctx.services().clusterEnabled());
         reply.unchanged(() -> ctx.changesOfCommands() == changesAtCall && !ctx.effects().hasOwn());

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.server;
 
-import static dev.dunlin.node.command.Command.command;
+import static dev.dunlin.node.command.Rows.command;
 import static dev.dunlin.node.command.args.Flag.ADMIN;
 import static dev.dunlin.node.command.args.Flag.FAST;
 import static dev.dunlin.node.command.args.Flag.LOADING;

@@ -11,6 +11,7 @@ import dev.dunlin.node.acl.Need;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.Handler;
+import dev.dunlin.node.command.Rows;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
@@ -42,7 +43,7 @@ final class Sketches {
                     case "cf" -> "cuckoo";
                     case String other -> other;
                 };
-        return Command.ofModule(name, handler, category, flags);
+        return Rows.ofModule(name, handler, category, flags);
     }
 
     /// Visits the keys that a merge reads, which RedisBloom does not declare.

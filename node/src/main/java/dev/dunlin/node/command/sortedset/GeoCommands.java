@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.sortedset;
 
-import static dev.dunlin.node.command.Command.command;
+import static dev.dunlin.node.command.Rows.command;
 import static dev.dunlin.node.command.args.Flag.DENYOOM;
 import static dev.dunlin.node.command.args.Flag.LOGS_COPY;
 import static dev.dunlin.node.command.args.Flag.MOVABLEKEYS;

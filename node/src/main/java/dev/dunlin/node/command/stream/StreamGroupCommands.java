@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.stream;
 
-import static dev.dunlin.node.command.Command.command;
+import static dev.dunlin.node.command.Rows.command;
 import static dev.dunlin.node.command.args.Flag.DENYOOM;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.STALE;
@@ -10,6 +10,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.Rows;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.KeySpec;
@@ -45,7 +46,7 @@ public final class StreamGroupCommands {
 
     /// {@return the row of XGROUP, fresh for each node because a row counts its calls}
     // spotless:off
-    static Command container() { return Command.container("xgroup", -2, "", List.of(
+    static Command container() { return Rows.container("xgroup", -2, "", List.of(
         //       name                     arity  keys                                     handler                               category  flags
         command("xgroup|create",          -5,    KeySpec.range(2, 0, 1, "RW", "insert"),  StreamGroupCommands::create,          "stream", WRITE, DENYOOM),
         command("xgroup|createconsumer",   5,    KeySpec.range(2, 0, 1, "RW", "insert"),  StreamGroupCommands::createConsumer,  "stream", WRITE, DENYOOM),

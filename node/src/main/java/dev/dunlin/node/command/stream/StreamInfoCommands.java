@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.stream;
 
-import static dev.dunlin.node.command.Command.command;
+import static dev.dunlin.node.command.Rows.command;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.READONLY;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.Rows;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.KeySpec;
@@ -38,7 +39,7 @@ public final class StreamInfoCommands {
 
     /// {@return the row of XINFO, fresh for each node because a row counts its calls}
     // spotless:off
-    static Command container() { return Command.container("xinfo", -2, "", List.of(
+    static Command container() { return Rows.container("xinfo", -2, "", List.of(
         //       name              arity  keys                                     handler                        category  flags
         command("xinfo|consumers",  4,    KeySpec.range(2, 0, 1, "RO", "access"),  StreamInfoCommands::consumers, "stream", READONLY),
         command("xinfo|groups",     3,    KeySpec.range(2, 0, 1, "RO", "access"),  StreamInfoCommands::groups,    "stream", READONLY),

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.vector;
 
-import static dev.dunlin.node.command.Command.ofModule;
+import static dev.dunlin.node.command.Rows.ofModule;
 import static dev.dunlin.node.command.args.CommandException.check;
 import static dev.dunlin.node.command.args.Flag.DENYOOM;
 import static dev.dunlin.node.command.args.Flag.FAST;

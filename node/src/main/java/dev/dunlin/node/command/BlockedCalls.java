@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.command;
+
+import dev.dunlin.node.backup.HeldSlots;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.KeyName;
+import dev.dunlin.node.resp.ReplyWriter;
+import dev.dunlin.node.resp.RespError;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/// Checks and runs the commands of blocked clients, for [KeyWaiters].
+///
+/// Thread: owned by the node's loop.
+final class BlockedCalls implements KeyWaiters.Engine {
+    private static final Set<String> END_A_WAIT =
+            Set.of("MOVED", "CROSSSLOT", "CLUSTERDOWN", "NOPERM");
+
+    private final CommandRunner runner;
+    private final CommandContext ctx;
+    private final Guards guards;
+
+    BlockedCalls(CommandRunner runner, Guards guards) {
+        this.runner = runner;
+        this.ctx = runner.context();
+        this.guards = guards;
+    }
+
+    @Override
+    public void enter(Client client, long unixMs) {
+        ctx.enter(client, unixMs);
+    }
+
+    @Override
+    public boolean holds(KeyName key, IntPredicate kinds) {
+        return ctx.finder().holds(key, kinds);
+    }
+
+    @Override
+    public boolean isHeld(Client client, Command command, Args args) {
+        return guards.admit(ctx, client, command, args, true) == Guards.WAIT;
+    }
+
+    @Override
+    public boolean retry(Client client, Command command, Args args, ReplyWriter reply) {
+        RespError refusal = guards.refusal(ctx, client, command, args);
+        if (refusal == null) {
+            return runner.callAgain(client, command, args, reply);
+        }
+        count(command, refusal);
+        reply.error(refusal);
+        return true;
+    }
+
+    @Override
+    public boolean hasChangedNothing() {
+        return runner.hasChangedNothing();
+    }
+
+    @Override
+    public @Nullable RespError endOfWait(Client client, Command command, Args args) {
+        RespError refusal = guards.refusal(ctx, client, command, args);
+        if (refusal == null || !endsWait(refusal)) {
+            return null;
+        }
+        count(command, refusal);
+        return refusal;
+    }
+
+    private static boolean endsWait(RespError refusal) {
+        return END_A_WAIT.contains(refusal.prefix())
+                || refusal.equals(RespError.STANDBY)
+                || refusal.equals(HeldSlots.REFUSAL);
+    }
+
+    private void count(Command command, RespError refusal) {
+        command.countRejectedAfterWait();
+        ctx.services().stats().countError(refusal);
+    }
+}
