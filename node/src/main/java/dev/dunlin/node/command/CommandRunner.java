@@ -268,7 +268,7 @@ public final class CommandRunner {
     private boolean queue(Client client, Command command, Args args, ReplyWriter reply) {
         Transaction transaction = client.transaction();
         try {
-            if (!mayGrow(client, transaction.growthBytes(args))) {
+            if (!mayGrow(client, transaction.commandBytes(args))) {
                 return false;
             }
         } catch (CommandException e) {
@@ -290,19 +290,20 @@ public final class CommandRunner {
     }
 
     /// @throws CommandException if the client's transaction can never take so much more
-    private boolean mayGrow(Client client, long moreBytes) {
-        if (moreBytes == 0) {
+    private boolean mayGrow(Client client, int commandBytes) {
+        if (commandBytes == 0) {
             return true;
         }
         ClientRoom room = client.link().room();
-        long bytes = client.transaction().memoryBytes() + moreBytes;
+        long bytes = client.transaction().usedBytes() + commandBytes;
         if (bytes > ReplyWriter.SHORT_BYTES_MAX) {
             long bytesMax = room.workBytesMax() / Transaction.copies(log.isActive());
             if (bytes > bytesMax) {
                 throw new CommandException(RespError.transactionTooLong(bytesMax));
             }
         }
-        return room.mayQueue(moreBytes);
+        int moreBytes = client.transaction().growthBytes(commandBytes);
+        return moreBytes == 0 || room.mayQueue(moreBytes);
     }
 
     private @Nullable Command find(Client client, @Nullable Command row, Args args) {

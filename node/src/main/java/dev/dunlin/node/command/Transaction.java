@@ -94,9 +94,19 @@ public final class Transaction {
         return queue.memoryBytes();
     }
 
-    /// {@return by how much [#add] would raise [#memoryBytes]}
-    long growthBytes(Args args) {
-        return broken || watchedKeyChanged ? 0 : queue.growthBytes(args);
+    /// {@return the part of [#memoryBytes] that holds commands} Only that is copied when they run.
+    long usedBytes() {
+        return queue.usedBytes();
+    }
+
+    /// {@return by how much [#add] would raise [#usedBytes]}
+    int commandBytes(Args args) {
+        return broken || watchedKeyChanged ? 0 : CommandQueue.commandBytes(args);
+    }
+
+    /// See [CommandQueue#growthBytes].
+    int growthBytes(int commandBytes) {
+        return queue.growthBytes(commandBytes);
     }
 
     /// {@return a number that is the same for transactions of the same commands, and of about the same length}

@@ -88,7 +88,7 @@ public final class TransactionCommands {
             client.link()
                     .room()
                     .requireForCopies(
-                            reply.takenBytes(), moreCopies * client.transaction().memoryBytes());
+                            reply.takenBytes(), moreCopies * client.transaction().usedBytes());
         } catch (CommandException _) {
             discard(ctx, client);
             throw new CommandException(RespError.execAborted(RespError.NO_ROOM_FOR_TRANSACTION));

@@ -74,9 +74,6 @@ final class SimulatedClient {
     private int replies;
     private boolean wasRefused;
 
-    /// The most memory that the transaction of this round has taken.
-    private long transactionBytes;
-
     /// What is missing of the reply that is being written.
     private long missingElements;
 
@@ -142,7 +139,6 @@ final class SimulatedClient {
         sentBytes = 0;
         receivedBytes = 0;
         wasRefused = false;
-        transactionBytes = 0;
         // The replies of queued commands come with that of EXEC.
         boolean isTransaction = plan.round.getFirst().kind() == Step.Kind.MULTI;
         int number = 0;
@@ -196,8 +192,6 @@ final class SimulatedClient {
 
     /// Checks replies at the moment when the node lets them go. No line or value is split between two buffers.
     void onWritten(ByteBuf bytes) {
-        transactionBytes =
-                Math.max(transactionBytes, connection.client().transaction().memoryBytes());
         for (int at = bytes.readerIndex(); at < bytes.writerIndex(); ) {
             byte type = bytes.getByte(at++);
             int start = at;
@@ -239,17 +233,12 @@ final class SimulatedClient {
     }
 
     private void check(String error) {
-        // Limits are on a transaction's memory, of which the gaps in its chunks can take half.
-        long roomBytes = node.memory.account.clientRoomBytesMax();
-        boolean mayAbort =
-                error.contains("BUSY ")
-                        || (error.contains("the transaction") && transactionBytes > roomBytes / 5)
-                        || (error.contains("the transaction takes more")
-                                && 2 * roundBytes > node.parts.memory.workBytesMax() / 3);
-        wasRefused |= mayAbort;
+        // As in Redis, a slow script makes other commands fail, and with them their transaction.
+        boolean isBusy = error.contains("BUSY ");
+        wasRefused |= isBusy;
         Step step = plan.round.get(Math.min(replies, plan.round.size() - 1));
         boolean isExcused =
-                mayAbort
+                isBusy
                         || (wasRefused && error.startsWith("EXECABORT"))
                         // The node has judged that already.
                         || (step.kind() == Step.Kind.SCRIPT

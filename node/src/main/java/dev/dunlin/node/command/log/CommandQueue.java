@@ -19,12 +19,21 @@ import java.util.List;
 public final class CommandQueue {
     private static final int FIRST_CHUNK_BYTES = 1024;
 
-    /// Chunks double up to this size. From here on they are mapped, so that a long queue does not take the buffers of connections.
+    /// Chunks double up to this size, and then grow with the queue.
+    private static final int DOUBLED_BYTES_MAX = 64 * 1024;
+
     private static final int CHUNK_BYTES_MAX = 1 << 20;
+
+    /// Beyond this size, a queue maps its chunks, so that it does not take the buffers of connections.
+    private static final int POOLED_BYTES_MAX = 1 << 20;
+
+    /// A new chunk is this part of a long queue, and this part of a chunk may stay empty. So little of a transaction's memory is unused.
+    private static final int UNUSED_PART = 8;
 
     private final List<ByteBuf> chunks = new ArrayList<>(0);
     private int size;
     private long memoryBytes;
+    private long usedBytes;
 
     public int size() {
         return size;
@@ -33,6 +42,11 @@ public final class CommandQueue {
     /// {@return how much native memory it takes}
     public long memoryBytes() {
         return memoryBytes;
+    }
+
+    /// {@return the part of [#memoryBytes] that holds commands}
+    public long usedBytes() {
+        return usedBytes;
     }
 
     /// Copies a command to the end.
@@ -60,20 +74,28 @@ public final class CommandQueue {
         return bytes;
     }
 
-    /// {@return the memory that [#add(int, Args)] would allocate}
-    public long growthBytes(Args args) {
-        return newChunkBytes(commandBytes(args.count(), argumentBytes(args)));
+    /// {@return by how much a command raises [#usedBytes]}
+    public static int commandBytes(Args args) {
+        return commandBytes(args.count(), argumentBytes(args));
     }
 
     private static int commandBytes(int count, long argumentBytes) {
         return Math.toIntExact(Integer.BYTES * (2L + count) + argumentBytes);
     }
 
-    /// {@return 0 if the last chunk has room for so many bytes}
-    private int newChunkBytes(int bytes) {
-        return chunks.isEmpty() || chunks.getLast().writableBytes() < bytes
-                ? Math.max(bytes, Math.clamp(memoryBytes, FIRST_CHUNK_BYTES, CHUNK_BYTES_MAX))
-                : 0;
+    /// {@return the memory that is allocated for a command of so many [#commandBytes]; 0 if the last chunk has room}
+    public int growthBytes(int bytes) {
+        if (!chunks.isEmpty() && chunks.getLast().writableBytes() >= bytes) {
+            return 0;
+        }
+        int doubledBytes = Math.clamp(memoryBytes, FIRST_CHUNK_BYTES, DOUBLED_BYTES_MAX);
+        int usualBytes = Math.clamp(memoryBytes / UNUSED_PART, doubledBytes, CHUNK_BYTES_MAX);
+        // Long commands that shared a chunk would leave a long gap at its end.
+        return isLongGap(bytes, usualBytes) ? bytes : Math.max(bytes, usualBytes);
+    }
+
+    private static boolean isLongGap(int bytes, int chunkBytes) {
+        return bytes > Math.max(DOUBLED_BYTES_MAX, chunkBytes) / UNUSED_PART;
     }
 
     /// Same as [#add(int, Args)], for a command in the Java heap.
@@ -94,12 +116,10 @@ public final class CommandQueue {
     /// {@return the address for the lengths of a new command}
     private long begin(int tag, int count, long argumentBytes) {
         int bytes = commandBytes(count, argumentBytes);
-        int capacity = newChunkBytes(bytes);
+        int capacity = growthBytes(bytes);
         if (capacity > 0) {
-            chunks.add(
-                    capacity < CHUNK_BYTES_MAX
-                            ? PooledByteBufAllocator.DEFAULT.directBuffer(capacity, capacity)
-                            : MappedBuffer.allocate(capacity));
+            trimLastChunk();
+            chunks.add(allocate(capacity));
             memoryBytes += capacity;
         }
         ByteBuf chunk = chunks.getLast();
@@ -108,7 +128,26 @@ public final class CommandQueue {
         Memory.putInt(at, tag);
         Memory.putInt(at + Integer.BYTES, count);
         size++;
+        usedBytes += bytes;
         return at + 2 * Integer.BYTES;
+    }
+
+    /// Frees the gap that remains when a long command follows short ones.
+    private void trimLastChunk() {
+        ByteBuf last = chunks.isEmpty() ? null : chunks.getLast();
+        if (last != null && isLongGap(last.writableBytes(), last.capacity())) {
+            ByteBuf trimmed = allocate(last.writerIndex());
+            Memory.copy(last.memoryAddress(), trimmed.memoryAddress(), last.writerIndex());
+            chunks.set(chunks.size() - 1, trimmed.writerIndex(last.writerIndex()));
+            memoryBytes -= last.writableBytes();
+            last.release();
+        }
+    }
+
+    private ByteBuf allocate(int bytes) {
+        return memoryBytes + bytes <= POOLED_BYTES_MAX
+                ? PooledByteBufAllocator.DEFAULT.directBuffer(bytes, bytes)
+                : MappedBuffer.allocate(bytes);
     }
 
     /// Removes all commands and frees their memory.
@@ -118,6 +157,7 @@ public final class CommandQueue {
             chunks.clear();
             size = 0;
             memoryBytes = 0;
+            usedBytes = 0;
         }
     }
 
