@@ -38,7 +38,6 @@ public final class MemoryQueue {
     private final ReplySizes sizes = new ReplySizes();
     private final MemoryStallRules stalls = new MemoryStallRules(overtakers);
     private long lastNumber;
-    private long recentReplyBytes;
 
     /// @param onChange asks for a call of [#serve] soon; it must not make that call itself
     public MemoryQueue(Meter meter, Runnable onChange) {
@@ -206,14 +205,6 @@ public final class MemoryQueue {
 
     ReplySizes sizes() {
         return sizes;
-    }
-
-    long recentReplyBytes() {
-        return recentReplyBytes;
-    }
-
-    void admittedReply(long bytes, PressureRules rules) {
-        recentReplyBytes = rules.isMedium(bytes) ? recentReplyBytes : bytes;
     }
 
     void repliedLong(QueuePlace place, long shape, long bytes) {

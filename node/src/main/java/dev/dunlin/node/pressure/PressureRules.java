@@ -118,13 +118,4 @@ public record PressureRules(
     boolean hasMostOfItsRoom() {
         return roomBytes >= roomBytesMax / 4 * 3;
     }
-
-    /// {@return how much should be free before a command is tried again whose reply was not complete} Each try gets twice the room
-    /// of the one before, so the failed tries together cost no more than the last.
-    ///
-    /// @param knownBytes what the reply takes at least
-    /// @param recentBytes the length of the last long reply, because clients that wait together usually ask for the same
-    long expectedBytes(long knownBytes, long recentBytes) {
-        return isMedium(2 * knownBytes) ? 2 * knownBytes : Math.max(2 * knownBytes, recentBytes);
-    }
 }

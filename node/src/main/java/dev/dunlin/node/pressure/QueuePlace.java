@@ -138,14 +138,12 @@ public final class QueuePlace {
             return Answer.WAIT;
         }
         Answer answer = ask(Demand.of(Kind.REPLY, bytes), rules);
-        if (answer == Answer.GO) {
-            queue.admittedReply(ownBytes, rules);
-        } else if (answer == Answer.WAIT) {
+        if (answer == Answer.WAIT) {
             failedBytes = Math.max(ownBytes, afterFailedTry(rules));
+            // A reply of unknown length gets twice the room at each try, so the failed tries
+            // together cost no more than the last.
             long expectedBytes =
-                    ownBytes - moreBytes <= SHORT_BYTES_MAX
-                            ? failedBytes
-                            : rules.expectedBytes(failedBytes, queue.recentReplyBytes());
+                    ownBytes - moreBytes <= SHORT_BYTES_MAX ? failedBytes : 2 * failedBytes;
             demand = new Demand(Kind.REPLY, failedBytes, expectedBytes, 0);
         }
         return answer;
