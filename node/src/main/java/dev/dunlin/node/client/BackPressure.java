@@ -53,9 +53,10 @@ public final class BackPressure {
         return queue.isEmpty() ? memory.plentyBytes() : -1;
     }
 
-    /// {@return how much to read from a socket at once} What is read must be kept, even if its client has to wait.
+    /// {@return how much to read from a socket at once} What is read must be kept, even if its client has to wait for memory or
+    /// for a slow script.
     public int readBytesMax() {
-        return queue.isEmpty() ? Integer.MAX_VALUE : (int) memory.unaskedBytes();
+        return queue.isEmpty() && !ready.isSuspended() ? Integer.MAX_VALUE : (int) memory.unaskedBytes();
     }
 
     private void serveSoon() {
@@ -89,6 +90,11 @@ public final class BackPressure {
     public void tick() {
         queue.forgetOld();
         queue.withBacklog().forEach(holder -> ConnectionRoom.of(holder).limitReading());
-        DisconnectRules.forBlocked(serve(), memory).forEach(memory::disconnect);
+        Blocked blocked = serve();
+        DisconnectRules.forBlocked(blocked, memory).forEach(memory::disconnect);
+        if (blocked.isStalled()) {
+            memory.returnFreed();
+            serveSoon();
+        }
     }
 }

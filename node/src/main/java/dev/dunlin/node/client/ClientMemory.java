@@ -257,6 +257,11 @@ public final class ClientMemory implements Meter {
         BufferMemory.checkRoom();
     }
 
+    /// See [MemoryAccount#returnFreed].
+    void returnFreed() {
+        node.returnFreed();
+    }
+
     private void measureSlack() {
         long room = node.clientRoomBytes(bufferBytes());
         OptionalLong moreBytes = node.emergencyBytes(settings.nodesInProcess());

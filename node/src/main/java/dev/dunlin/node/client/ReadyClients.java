@@ -94,6 +94,10 @@ final class ReadyClients {
         waiting.add(connection);
     }
 
+    boolean isSuspended() {
+        return isSuspended;
+    }
+
     void suspend(boolean suspended) {
         isSuspended = suspended;
     }

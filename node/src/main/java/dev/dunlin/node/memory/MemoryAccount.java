@@ -157,6 +157,13 @@ public final class MemoryAccount implements AutoCloseable {
         }
     }
 
+    /// Makes all freed buffers part of the room again. [#tick] leaves a few, because returning them takes time.
+    public void returnFreed() {
+        if (isKnown) {
+            budget.returnFreed(0);
+        }
+    }
+
     /// Leaves the node's memory to the others. Called after the loop has ended.
     @Override
     public void close() {

@@ -199,7 +199,11 @@ public final class MemoryBudget {
         heapBytesReachable = committedBytes + reallyFreeBytes - rules.headroomBytes() / 2;
         emergencyBytes = rules.emergencyBytes(reallyFreeBytes);
         usableBytes = rules.usableBytes(heapBytes) - rules.socketExcessBytes(socketBytes);
-        long slackBytesMax = Math.max(rules.reserveBytes() / 4, freeBytes(0, 0) / 16);
+        returnFreed(Math.max(rules.reserveBytes() / 4, freeBytes(0, 0) / 16));
+    }
+
+    /// Gives freed buffers back to the system, if they are more than `slackBytesMax`.
+    void returnFreed(long slackBytesMax) {
         if (pool.allocatedBytes() - clientBytes.get() > slackBytesMax) {
             pool.releaseCached();
         }

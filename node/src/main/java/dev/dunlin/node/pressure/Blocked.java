@@ -32,6 +32,11 @@ public final class Blocked {
         }
     }
 
+    /// {@return whether a reply or input lacks memory that no client is freeing}
+    public boolean isStalled() {
+        return missingBytes > 0;
+    }
+
     boolean lackRoom() {
         return !quick.isEmpty() || !sized.isEmpty();
     }

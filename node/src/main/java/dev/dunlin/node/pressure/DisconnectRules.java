@@ -63,8 +63,8 @@ public final class DisconnectRules {
             // The data has grown into memory that slow readers hold, and no write can run.
             chosen.chooseReaders(chosen.rules.roomBytes());
         }
-        if (blocked.stalledMs > WAIT_MS_MAX && blocked.missingBytes <= chosen.messageBytes()) {
-            chosen.chooseSubscribers(chosen.rules.takenBytes() - blocked.missingBytes);
+        if (blocked.stalledMs > WAIT_MS_MAX) {
+            chosen.chooseSubscribersToFree(blocked.missingBytes);
         }
         return chosen.choices;
     }
@@ -97,6 +97,18 @@ public final class DisconnectRules {
                 DisconnectRules::bufferBytes,
                 keptBytes,
                 Reason.STUCK);
+    }
+
+    /// Chooses none if that would not be enough. The pool's overhead for messages is freed with them.
+    private void chooseSubscribersToFree(long missingBytes) {
+        long messageBytes = messageBytes();
+        long bytes =
+                missingBytes <= messageBytes
+                        ? missingBytes
+                        : missingBytes - rules.overheadBytesMax(messageBytes);
+        if (bytes <= messageBytes) {
+            chooseSubscribers(rules.takenBytes() - bytes);
+        }
     }
 
     private void chooseSubscribersInReserve() {

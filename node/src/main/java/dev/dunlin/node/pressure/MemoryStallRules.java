@@ -19,7 +19,7 @@ final class MemoryStallRules {
     static final long STALLED_MS_MAX = 10_000;
 
     /// What clients have just freed is missing from the room until a tick has returned it to the system.
-    private static final long RETURN_MS = 300;
+    static final long RETURN_MS = 300;
 
     private static final long NOT_STALLED = -1;
 
@@ -40,6 +40,11 @@ final class MemoryStallRules {
     private long stalledSinceMs = NOT_STALLED;
     private boolean awaitsOvertakers;
 
+    /// The least that clients have taken during this stall, and since when. Overtakers and disconnected clients can still lower it.
+    private long leastTakenBytes;
+
+    private long freedAtMs;
+
     /// As of the last time that clients lacked room.
     private Holdings holdings = new Holdings(0, 0, 0, 0);
 
@@ -59,15 +64,17 @@ final class MemoryStallRules {
         if (demand.kind() == Kind.COPIES && place.inputBytes() > 0) {
             return demand.bytes() - rules.momentaryBytes();
         }
-        long keptBytes =
-                place.inputBytes() > 0
-                        ? -rules.slackBytes()
-                        : Math.max(
-                                0,
-                                rules.reserveBytes()
-                                        - overtakers.bytesBeside(place)
-                                        - holdings.unaskedBytes());
+        long keptBytes = place.inputBytes() > 0 ? -rules.slackBytes() : keptByReply(place, rules);
         return rules.takenBytes() + demand.bytes() + keptBytes - rules.roomBytes();
+    }
+
+    /// {@return what a reply must leave of the room} The first bytes of requests are read without asking, so they count towards the
+    /// reserve, and beyond it towards half of what short commands may add to the room.
+    private long keptByReply(QueuePlace place, PressureRules rules) {
+        long freeBytes = rules.reserveBytes() - holdings.unaskedBytes();
+        return freeBytes >= 0
+                ? Math.max(0, freeBytes - overtakers.bytesBeside(place))
+                : Math.max(freeBytes, -rules.shortExcessBytes() / 2);
     }
 
     private void ended() {
@@ -128,20 +135,31 @@ final class MemoryStallRules {
             ended();
             return Relief.NONE;
         }
-        stalledSinceMs = stalledSinceMs == NOT_STALLED ? meter.nowMs() : stalledSinceMs;
+        noteStall(rules, meter.nowMs());
         // Refusing the one that holds most helps the others most.
         QueuePlace refused = candidates.stream().min(MOST_INPUT_FIRST).orElseThrow();
         blocked.stalledMs = meter.nowMs() - stalledSinceMs;
         blocked.missingBytes = missingBytes(refused, requireNonNull(refused.demand()), rules);
+        long othersBytes = rules.takenBytes() - refused.holder().bufferBytes();
+        long unchangedMs = meter.nowMs() - freedAtMs;
         boolean neverFits =
-                blocked.missingBytes > rules.takenBytes() - refused.holder().bufferBytes()
+                blocked.missingBytes > othersBytes + rules.overheadBytesMax(othersBytes)
                         && rules.hasMostOfItsRoom()
-                        && (rules.hasAllOfItsRoom() || blocked.stalledMs > RETURN_MS)
+                        && (rules.hasAllOfItsRoom() || unchangedMs > RETURN_MS)
                         && refused.backlogBytes() == 0;
-        if (!neverFits && blocked.stalledMs <= STALLED_MS_MAX) {
+        if (!neverFits && unchangedMs <= STALLED_MS_MAX) {
             return Relief.NONE;
         }
         return Relief.of(refused, Turn.LAST);
+    }
+
+    private void noteStall(PressureRules rules, long nowMs) {
+        boolean begins = stalledSinceMs == NOT_STALLED;
+        stalledSinceMs = begins ? nowMs : stalledSinceMs;
+        if (begins || rules.takenBytes() < leastTakenBytes - rules.negligibleBytes() / 4) {
+            leastTakenBytes = rules.takenBytes();
+            freedAtMs = nowMs;
+        }
     }
 
     /// {@return who may go beyond the mark, the best first} The first in the queue comes before those that hold input.

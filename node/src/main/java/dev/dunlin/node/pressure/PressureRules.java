@@ -93,7 +93,12 @@ public record PressureRules(
 
     /// The room shrinks when data, the log or socket buffers grow. Short commands go on then, until memory really runs out.
     boolean admitsShort(long bytes) {
-        return takenBytes + bytes <= Math.max(roomBytes + excessBytes / 2, roomBytes + slackBytes);
+        return takenBytes + bytes <= roomBytes + shortExcessBytes();
+    }
+
+    /// {@return how far short commands may exceed the room}
+    long shortExcessBytes() {
+        return Math.max(excessBytes / 2, slackBytes);
     }
 
     /// For a short reply above [#unaskedBytes]. There are so many clients that such replies could fill the reserve.
@@ -108,6 +113,11 @@ public record PressureRules(
     /// {@return whether a client that takes so much has the room almost to itself}
     boolean isAlone(long ownBytes) {
         return takenBytes - ownBytes <= roomBytes / 16;
+    }
+
+    /// {@return by how much the room may grow when buffers of this size are freed} Free space between them counts as used.
+    long overheadBytesMax(long bufferBytes) {
+        return Math.min(bufferBytes, roomBytesMax - roomBytes);
     }
 
     boolean hasAllOfItsRoom() {

@@ -15,7 +15,6 @@ import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.loop.Timer;
 import dev.dunlin.node.memory.SimulatedMemory;
-import dev.dunlin.node.pressure.PressureRules;
 import dev.dunlin.node.pubsub.PubSub;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -208,22 +207,16 @@ final class SimulatedNode implements AutoCloseable {
         return bytes;
     }
 
-    /// {@return the longest reply that must be served} It is shorter while the log has borrowed memory, and when the first bytes of many
-    /// requests exceed the reserve.
+    /// {@return the longest reply that must be served} Replies and the log share what is free, so it is shorter while the log has
+    /// borrowed memory.
     long replyBytesMax() {
-        long roomBytes = memory.account.clientRoomBytesMax();
-        long firstBytes =
-                clients.stream()
-                        .mapToLong(client -> client.connection.room().bufferBytes())
-                        .filter(bytes -> bytes <= 2L * PressureRules.SHORT_BYTES_MAX)
-                        .sum();
-        return Workloads.replyBytesMax(roomBytes)
-                - memory.logBytes
-                - Math.max(0, firstBytes - roomBytes / 8);
+        return Workloads.replyBytesMax(memory.account.clientRoomBytesMax()) - memory.logBytes;
     }
 
     /// A reply that cannot wait may be lost only if it exceeds the reserve, and clients would take a good part of all free memory.
     void scriptReplyDropped(long bytes) {
+        // The budget keeps 8 MiB for the page cache and three times the excess of 4 MiB. Another
+        // excess is for what has grown since the slack was measured.
         long marginBytes = 24L << 20;
         if (bytes <= memory.account.clientRoomBytesMax() / 8
                 || takenBytes() + bytes < (memory.freeWithoutClientsBytes() - marginBytes) / 2) {

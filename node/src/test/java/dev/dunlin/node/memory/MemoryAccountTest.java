@@ -94,6 +94,21 @@ class MemoryAccountTest {
     }
 
     @Test
+    void givenFewFreedBuffersThatATickLeaves_whenAllAreReturned_thenTheRoomIsWhole() {
+        pool.set(10 * MIB);
+        assertThat(room(10)).isEqualTo(1600);
+        pool.set(0);
+        node.tick();
+        assertThat(room(0)).isEqualTo(1590);
+
+        node.returnFreed();
+        node.returnFreed();
+
+        assertThat(room(0)).isEqualTo(1600);
+        assertThat(trims).hasValue(1);
+    }
+
+    @Test
     void givenChunksThatOnlyCachedBuffersKeep_whenATickPasses_thenTheyAreRoomAgain() {
         data.set(1228 * MIB);
         cached.set(60 * MIB);
