@@ -56,7 +56,9 @@ public final class BackPressure {
     /// {@return how much to read from a socket at once} What is read must be kept, even if its client has to wait for memory or
     /// for a slow script.
     public int readBytesMax() {
-        return queue.isEmpty() && !ready.isSuspended() ? Integer.MAX_VALUE : (int) memory.unaskedBytes();
+        return queue.isEmpty() && !ready.isSuspended()
+                ? Integer.MAX_VALUE
+                : (int) memory.unaskedBytes();
     }
 
     private void serveSoon() {

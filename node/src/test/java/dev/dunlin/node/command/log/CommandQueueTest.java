@@ -20,21 +20,26 @@ class CommandQueueTest {
     void givenShortAndLongCommands_whenQueued_thenLittleMemoryIsUnusedAndAllAreReadBack() {
         try (var harness = new CommandHarness(false)) {
             var args = new Args(harness.runner.context().keyspace().index(), false);
-            Seeds.forEach(30, random -> {
-                var queue = new CommandQueue();
-                try {
-                    checkContent(queue, fill(queue, random), args);
-                } finally {
-                    queue.clear();
-                }
-                assertThat(queue.memoryBytes() + queue.usedBytes()).isZero();
-            });
+            Seeds.forEach(
+                    30,
+                    random -> {
+                        var queue = new CommandQueue();
+                        try {
+                            checkContent(queue, fill(queue, random), args);
+                        } finally {
+                            queue.clear();
+                        }
+                        assertThat(queue.memoryBytes() + queue.usedBytes()).isZero();
+                    });
         }
     }
 
     /// {@return the only argument of each command} They have up to three lengths, so that some patterns repeat.
     private static List<byte[]> fill(CommandQueue queue, Random random) {
-        int[] lengths = random.ints(random.nextInt(1, 4), 6, 22).map(bits -> random.nextInt(1 << bits)).toArray();
+        int[] lengths =
+                random.ints(random.nextInt(1, 4), 6, 22)
+                        .map(bits -> random.nextInt(1 << bits))
+                        .toArray();
         List<byte[]> words = new ArrayList<>();
         while (queue.usedBytes() < 4 << 20 && words.size() < 3000) {
             byte[] word = new byte[lengths[random.nextInt(lengths.length)]];
