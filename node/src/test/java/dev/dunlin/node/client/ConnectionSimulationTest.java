@@ -74,6 +74,7 @@ class ConnectionSimulationTest {
                     random.nextInt(6) == 0 ? random.nextInt(2000) : 0);
         }
 
+        /// Writes wait for a commit, the lease and a slow script, and when data grows into memory that readers hold.
         boolean mayDelayWrites() {
             return growingBytes > 0 || slowScripts || hangMs > 0 || leaseGapMs > 0;
         }
@@ -156,17 +157,21 @@ class ConnectionSimulationTest {
             }
         }
 
-        // One step to send and one to read, and two for a commit.
-        long quickMsMax = (node.log.mode == Mode.ASYNC ? 2L : 4L) * SimulatedNode.STEP_MS;
+        // The client reads its reply in the step after it has sent the command. A sync or a commit
+        // takes two more; see SimulatedLog.step.
+        long quickMsMax = (node.log.mode == Mode.ASYNC ? 1L : 3L) * SimulatedNode.STEP_MS;
         if (!events.mayDelayWrites() && groups.stream().noneMatch(Group::mayDelayWrites)) {
             assertThat(writer.longestRoundMs)
                     .as("a short write beside " + groups)
                     .isLessThanOrEqualTo(quickMsMax);
         }
+        // Scripts wait while the reserve is in use. The log can shrink the room after it was given
+        // out, and the first bytes of a crowd count towards the reserve.
         if (!events.mayDelayWrites()
                 && !events.logBorrows
                 && !events.crowd
-                && groups.stream().noneMatch(Group::mayUseReserve)) {
+                && groups.stream().noneMatch(Group::mayUseReserve)
+                && !(groups.size() > 1 && plans.stream().anyMatch(workloads::sharesReserve))) {
             assertThat(limiter.longestRoundMs)
                     .as("a short script beside " + groups)
                     .isLessThanOrEqualTo(quickMsMax);
