@@ -326,6 +326,7 @@ final class CommandProcessor {
             }
         }
         ahead.load(members);
+        runner.timing().parsed(count, loop.unixMs());
     }
 
     /// The member follows the key, but ZADD and ZINCRBY have a score in between.

@@ -292,6 +292,8 @@ public final class AccessControl {
         User user = userOf(client);
         Denial denial = user.rights().check(call.of(command, args, database));
         if (denial != null) {
+            // Logging a denial takes longer than most commands.
+            ctx.runner().timing().pause(ctx.unixMs());
             String object =
                     denial.argument() == 0 ? command.name() : shown(args, denial.argument());
             note(

@@ -193,6 +193,7 @@ public final class CommandRunner {
                 failure = null;
                 return true;
             }
+            timing.pause(unixMs);
             refusal = unknownCommand(args);
         } else if (command.isContainer() && args.count() > 1) {
             if (client.fromPrimary() && command.name().equals(LOGGED_BY_MISTAKE)) {
@@ -266,6 +267,7 @@ public final class CommandRunner {
 
     /// {@return false when the command must wait for memory}
     private boolean queue(Client client, Command command, Args args, ReplyWriter reply) {
+        timing.pause(ctx.unixMs());
         Transaction transaction = client.transaction();
         try {
             if (!mayGrow(client, transaction.commandBytes(args))) {
@@ -452,7 +454,7 @@ public final class CommandRunner {
         long changesBefore = ctx.keyspace().changes();
         long mark = reply.mark();
         boolean alone = inTransaction;
-        long startNs = timing.starting(command, alone, ctx.unixMs());
+        long startNs = timing.starting(client, command, alone, ctx.unixMs());
         ctx.starting(command);
         // The command may change or delete the client's user.
         String auditedUser = command.isAudited() && !again ? CommandAudit.userOf(client) : null;
@@ -523,8 +525,6 @@ public final class CommandRunner {
             if (client.tracker() != null) {
                 ctx.listeners().track(command, args);
             }
-            timing.ended(
-                    client, command, args, alone, !runsAgain, startNs, reply, mark, ctx.unixMs());
             if (!again && !ctx.monitors().isEmpty()) {
                 ctx.monitors().show(client, command, args, ctx.unixMs());
             }
@@ -539,6 +539,8 @@ public final class CommandRunner {
             }
             effects.clear();
         }
+        // Last, or the next command would be charged for logging this one.
+        timing.ended(client, command, args, alone, !runsAgain, startNs, reply, mark, ctx.unixMs());
     }
 
     /// Replaces what a command has written since `mark` with its error.
@@ -589,6 +591,7 @@ public final class CommandRunner {
 
     private void refuse(
             Client client, @Nullable Command command, RespError refusal, ReplyWriter reply) {
+        timing.pause(ctx.unixMs());
         RespError answer = refusal;
         if (client.transaction().isOpen()) {
             client.transaction().markBroken();
@@ -619,6 +622,8 @@ public final class CommandRunner {
     void runQueued(Client client, ReplyWriter reply) {
         Transaction transaction = client.transaction();
         transaction.running(true);
+        // The checks of EXEC are not a part of the first command.
+        timing.pause(ctx.unixMs());
         try {
             runTogether(() -> {
                 if (!client.wantsNoReply()) {
@@ -730,6 +735,7 @@ public final class CommandRunner {
         boolean overfull = heapOverfull;
         // SCRIPT KILL and SHUTDOWN must still work.
         heapOverfull = false;
+        timing.pause(unixMs);
         try {
             return run(client, null, args, unixMs, reply);
         } finally {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Reading the clock before and after each command would cost more than many a command does. So commands that take time only
 /// for the bytes that they move (FAST ones, and SET) share one reading with their neighbours in the batch, and the time is
-/// divided equally among them. If such a group was slow, the command that moved the most bytes is taken for the slow one.
+/// divided among them by those bytes. If such a group was slow, the command that moved the most bytes is taken for the slow one.
 /// All other commands are timed alone. So is every command of a transaction, and every command while
 /// `slowlog-log-slower-than` is less than a millisecond.
 ///
@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// batch    GET  GET  SET  KEYS  GET  GET
 /// clock  |              |     |          |
 /// ```
+///
+/// One command's end is usually the next one's start. Work in between that belongs to neither must call [#pause]: parsing a
+/// pipeline, queueing, and refusing. A script's own code runs between its commands, so each of those starts with a new reading.
 ///
 /// It also passes times and bytes on to [CommandLogs] and [CommandLoad]. While HOTKEYS is active, every command is timed alone.
 ///
@@ -33,6 +36,9 @@ public final class CommandTiming {
     /// How many commands may share one reading of the clock.
     private static final int GROUP_MAX = 16;
 
+    /// A command in a group gets one share of the time, and one more for each KiB that it moves.
+    private static final int SHARE_BYTES = 1024;
+
     /// If `slowlog-log-slower-than` is below this, in microseconds, every command is timed alone.
     private static final long EXACT_BELOW_US = 1000;
 
@@ -41,12 +47,15 @@ public final class CommandTiming {
     private final LongSupplier clockNs;
     private final CommandLogs logs;
     private final CommandLoad load;
-    private final Command[] group = new Command[GROUP_MAX];
+    private final CommandGroup group = new CommandGroup(GROUP_MAX);
     private final Args heaviest;
 
     private boolean inBatch;
+
+    /// When the open group, or else the next command, began; not valid while `paused`.
     private long markNs;
-    private int grouped;
+
+    private boolean paused;
     private @Nullable Command heaviestCommand;
     private @Nullable Client heaviestClient;
     private long heaviestBytes;
@@ -77,7 +86,8 @@ public final class CommandTiming {
     public void batchStarted(long nowNs) {
         inBatch = true;
         markNs = nowNs;
-        grouped = 0;
+        paused = false;
+        group.clear();
         heaviestBytes = -1;
         if (settingsSeen != settings.changes()) {
             readSettings();
@@ -101,6 +111,21 @@ public final class CommandTiming {
         endGroup(unixMs);
     }
 
+    /// Called when the requests of a batch have been parsed. A single one is charged for that, which saves a reading of the clock.
+    public void parsed(int requests, long unixMs) {
+        if (requests > 1) {
+            pause(unixMs);
+        }
+    }
+
+    /// Charges no command for the time from now until the next one begins. A script or EXEC that is running still includes it.
+    void pause(long unixMs) {
+        if (inBatch) {
+            endGroup(unixMs);
+            paused = true;
+        }
+    }
+
     /// Called when a batch has ended. Commands that run after it are not timed.
     public void batchEnded() {
         inBatch = false;
@@ -110,11 +135,17 @@ public final class CommandTiming {
     ///
     /// @param alone whether the command must be timed alone
     /// @return the `startNs` for [#ended]
-    long starting(Command command, boolean alone, long unixMs) {
-        if (!inBatch || sharesClock(command, alone)) {
+    long starting(Client client, Command command, boolean alone, long unixMs) {
+        if (!inBatch) {
             return 0;
         }
-        endGroup(unixMs);
+        if (!sharesClock(command, alone)) {
+            endGroup(unixMs);
+        }
+        if (paused || client.isScript()) {
+            paused = false;
+            markNs = clockNs.getAsLong();
+        }
         return markNs;
     }
 
@@ -148,6 +179,7 @@ public final class CommandTiming {
         }
         if (!sharesClock(command, alone)) {
             markNs = clockNs.getAsLong();
+            paused = false;
             long spentNs = Math.max(0, markNs - startNs);
             command.countNanos(spentNs, 1, tracking);
             if (!alone) {
@@ -166,41 +198,39 @@ public final class CommandTiming {
         if (load.countsSlots()) {
             load.addToGroup(command, args, sent + reply.bytesSince(mark));
         }
-        group[grouped++] = command;
+        long shares = bytes < SHARE_BYTES ? 1 : shares(args, sent + reply.bytesSince(mark));
+        group.add(command, shares);
         if (bytes > heaviestBytes) {
             heaviestBytes = bytes;
             heaviestCommand = command;
             heaviestClient = client;
             heaviest.bind(args);
         }
-        if (grouped == GROUP_MAX) {
+        if (group.size() == GROUP_MAX) {
             endGroup(unixMs);
         }
     }
 
+    private static long shares(Args args, long replyBytes) {
+        return 1 + (CommandLogs.requestBytes(args) + replyBytes) / SHARE_BYTES;
+    }
+
     private void endGroup(long unixMs) {
-        if (grouped == 0) {
+        if (group.size() == 0) {
             return;
         }
         long now = clockNs.getAsLong();
         long spentNs = Math.max(0, now - markNs);
-        long eachNs = spentNs / grouped;
-        load.groupEnded(eachNs);
+        load.groupEnded(spentNs / group.size());
         observation.loop().commandsRan(spentNs);
-        // A pipeline often repeats one command, which is then counted in one step.
-        for (int first = 0, next = 1; first < grouped; next++) {
-            if (next == grouped || group[next] != group[first]) {
-                group[first].countNanos(eachNs, next - first, tracking);
-                first = next;
-            }
-        }
+        group.charge(spentNs, tracking);
         Command slowest = heaviestCommand;
         Client client = heaviestClient;
         if (slowest != null && client != null) {
             note(client, slowest, heaviest, spentNs, unixMs);
         }
         markNs = now;
-        grouped = 0;
+        group.clear();
         heaviestBytes = -1;
     }
 
