@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.acl;
 
+import dev.dunlin.base.cluster.UserCounters;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -11,6 +12,7 @@ public final class User {
     public static final String DEFAULT = "default";
 
     private final String name;
+    private final UserStats stats = new UserStats();
     private Rights rights = new Rights(false);
     private boolean unrestricted;
 
@@ -20,6 +22,14 @@ public final class User {
 
     public String name() {
         return name;
+    }
+
+    public UserStats stats() {
+        return stats;
+    }
+
+    public UserCounters counters() {
+        return stats.read(name);
     }
 
     public Rights rights() {

@@ -2,6 +2,7 @@
 package dev.dunlin.node.acl;
 
 import dev.dunlin.base.HeapBudget;
+import dev.dunlin.base.cluster.RecentDenial;
 import dev.dunlin.node.heap.HeapAccount;
 import java.util.Collection;
 import java.util.Collections;
@@ -29,6 +30,7 @@ public final class Users {
     private final Map<String, User> byName = new TreeMap<>();
     private final User defaultUser = new User(User.DEFAULT);
     private final HeapAccount heap;
+    private final RecentDenials denials = new RecentDenials();
 
     /// @param allChannels whether a selector begins with all channels (`acl-pubsub-default`)
     public Users(Catalog catalog, BooleanSupplier allChannels, HeapAccount heap) {
@@ -86,6 +88,22 @@ public final class Users {
         } catch (RuleException noSuchCommand) {
             return false;
         }
+    }
+
+    public void countDenial(User user, String command, Denial.Reason reason, long steadyMs) {
+        user.stats().countDenial();
+        denials.add(user, command, reason, steadyMs);
+    }
+
+    /// {@return what was denied lately under the present rules, the latest first}
+    List<RecentDenial> recentDenials(long steadyMs) {
+        return denials.list(steadyMs);
+    }
+
+    /// For CONFIG RESETSTAT.
+    public void resetStats() {
+        byName.values().forEach(user -> user.stats().reset());
+        denials.clear();
     }
 
     /// Applies all rules or none, to a new user if there is none of that name.
@@ -162,6 +180,7 @@ public final class Users {
                 heap.release(heapBytes(user));
                 // It may be in the middle of a transaction.
                 user.rights(new Rights(false));
+                denials.forget(user);
                 deleted.add(user);
             }
         }
@@ -172,6 +191,9 @@ public final class Users {
         User old = byName.get(name);
         heap.release(old == null ? 0 : heapBytes(old));
         User user = byName.computeIfAbsent(name, User::new);
+        if (!user.rights().rules().equals(rights.rules())) {
+            denials.forget(user);
+        }
         user.rights(rights);
         heap.charge(heapBytes(user));
         return user;

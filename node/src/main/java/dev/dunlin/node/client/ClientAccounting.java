@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.client;
 
+import dev.dunlin.node.command.AccessControl;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.link.CloseReason;
 import dev.dunlin.node.command.stats.KeyspaceStats;
@@ -18,21 +19,31 @@ final class ClientAccounting {
     private final TurnLoop loop;
     private final KeyspaceStats stats;
     private final ClientMemory memory;
+    private final AccessControl access;
 
-    ClientAccounting(TurnLoop loop, KeyspaceStats stats, ClientMemory memory) {
+    ClientAccounting(
+            TurnLoop loop, KeyspaceStats stats, ClientMemory memory, AccessControl access) {
+        this.access = access;
         this.loop = loop;
         this.stats = stats;
         this.memory = memory;
     }
 
-    void received(int bytes) {
+    void received(Client client, int bytes) {
+        access.statsOf(client).countReceived(bytes);
         stats.reads++;
         stats.bytesReceived += bytes;
         // They may stay, as queued commands do.
         memory.grew(bytes);
     }
 
-    void sent(long bytes) {
+    void sent(Client client, long bytes) {
+        access.statsOf(client).countSent(bytes);
+        streamed(bytes);
+    }
+
+    /// The replication stream counts for no user.
+    void streamed(long bytes) {
         stats.writes++;
         stats.bytesSent += bytes;
         memory.grew(bytes);

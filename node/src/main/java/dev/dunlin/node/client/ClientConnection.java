@@ -153,7 +153,7 @@ final class ClientConnection implements ClientLink {
     /// Runs the requests in received bytes as soon as possible. The memory is needed only during the call.
     void onReceived(long address, int bytes) {
         receivedBytes += bytes;
-        parts.accounting.received(bytes);
+        parts.accounting.received(client, bytes);
         heardOfReplica();
         long copy =
                 input.isEmpty() && takesCommands()
@@ -367,7 +367,7 @@ final class ClientConnection implements ClientLink {
     void queue(ReplyWriter reply, boolean underLease, long dependence) {
         if (!reply.isEmpty()) {
             long bytes = reply.writtenBytes();
-            parts.accounting.sent(bytes);
+            parts.accounting.sent(client, bytes);
             room.queued(bytes);
             output.add(reply, bytes, underLease, dependence);
         } else if (client.closeAfterReply()) {
@@ -406,7 +406,7 @@ final class ClientConnection implements ClientLink {
     /// Sends replies in the middle of a turn; see [BusyClients].
     void sendAtOnce(ReplyWriter reply) {
         if (!reply.isEmpty()) {
-            parts.accounting.sent(reply.writtenBytes());
+            parts.accounting.sent(client, reply.writtenBytes());
             output.sendAtOnce(reply);
         }
         if (client.closeAfterReply() && isOpen()) {
@@ -439,7 +439,7 @@ final class ClientConnection implements ClientLink {
 
     @Override
     public void stream(ByteBuf bytes, Runnable onSent) {
-        parts.accounting.sent(bytes.readableBytes());
+        parts.accounting.streamed(bytes.readableBytes());
         output.shareSocket();
         socket.stream(bytes, onSent);
     }

@@ -57,7 +57,7 @@ public final class ClientParts {
         barrier = log.barrier();
         requestBytesMax = shares.requestBytes();
         unauthenticated = new UnauthenticatedBuffers(shares.clientBytes());
-        accounting = new ClientAccounting(loop, stats, memory);
+        accounting = new ClientAccounting(loop, stats, memory, runner.context().access());
         ready = new ReadyClients(loop, this::run);
         replies = new TurnReplies(this, log.publish());
         pressure = new BackPressure(loop, registry, memory, stats, ready);

@@ -504,7 +504,7 @@ final class CommandProcessor {
             return 0;
         }
         long sent = longGets.send(connection, header, headerBytes, value, valueBytes);
-        accounting.sent(sent);
+        accounting.sent(connection.client(), sent);
         return sent;
     }
 

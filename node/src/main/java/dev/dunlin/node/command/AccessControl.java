@@ -10,7 +10,9 @@ import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.acl.Denial;
 import dev.dunlin.node.acl.DenialLog;
 import dev.dunlin.node.acl.User;
+import dev.dunlin.node.acl.UserInfo;
 import dev.dunlin.node.acl.UserSources;
+import dev.dunlin.node.acl.UserStats;
 import dev.dunlin.node.acl.Users;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.args.Args;
@@ -41,6 +43,9 @@ public final class AccessControl {
     private final UserSources sources;
     private final DenialLog log;
     private final CheckedCall call;
+
+    /// Takes the counts of replicated, imported and loaded commands, which no user of this node has sent.
+    private final UserStats ofNobody = new UserStats();
 
     AccessControl(CurrentCall ctx, CommandAudit audit, int databases) {
         this.ctx = ctx;
@@ -74,6 +79,16 @@ public final class AccessControl {
     User userOf(Client client) {
         User user = client.sender().login();
         return user == null ? users.defaultUser() : user;
+    }
+
+    /// {@return what counts for a client, or for the script that it runs}
+    public UserStats statsOf(Client client) {
+        return client.fromPrimary() ? ofNobody : userOf(client).stats();
+    }
+
+    /// {@return what the running command may report about users}
+    public UserInfo info() {
+        return new UserInfo(users, userOf(ctx.client()));
     }
 
     /// {@return whether the client must log in before it may do anything else}
@@ -299,6 +314,7 @@ public final class AccessControl {
             note(
                     client,
                     new DenialLog.Event(denial.reason(), context(client), object, user.name()));
+            users.countDenial(user, command.name(), denial.reason(), ctx.steadyMs());
             audit.denied(client, command, args, denial);
         }
         return denial;

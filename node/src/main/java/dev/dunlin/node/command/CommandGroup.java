@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.node.acl.UserStats;
+
 /// The commands that share one reading of the clock; see [CommandTiming].
 ///
 /// A pipeline often repeats one command, so equal neighbours form a run, which is counted in one step.
@@ -9,6 +11,7 @@ package dev.dunlin.node.command;
 final class CommandGroup {
     // For each run.
     private final Command[] commands;
+    private final UserStats[] users;
     private final long[] sharesEach;
     private final int[] lengths;
 
@@ -18,6 +21,7 @@ final class CommandGroup {
 
     CommandGroup(int sizeMax) {
         commands = new Command[sizeMax];
+        users = new UserStats[sizeMax];
         sharesEach = new long[sizeMax];
         lengths = new int[sizeMax];
     }
@@ -27,21 +31,25 @@ final class CommandGroup {
     }
 
     /// @param itsShares its part of the group's time, compared with the others; at least 1
-    @SuppressWarnings("ReferenceEquality") // The table has one object for each command.
-    void add(Command command, long itsShares) {
+    @SuppressWarnings("ReferenceEquality") // There is one object for each command and each user.
+    void add(Command command, UserStats user, long itsShares) {
         size++;
         shares += itsShares;
         int last = runs - 1;
-        if (last >= 0 && commands[last] == command && sharesEach[last] == itsShares) {
+        if (last >= 0
+                && commands[last] == command
+                && users[last] == user
+                && sharesEach[last] == itsShares) {
             lengths[last]++;
             return;
         }
         commands[runs] = command;
+        users[runs] = user;
         sharesEach[runs] = itsShares;
         lengths[runs++] = 1;
     }
 
-    /// Divides the time among the commands, of which there must be one.
+    /// Divides the time among the commands and their users. The group must not be empty.
     ///
     /// @param tracked whether to count it in the histograms as well
     void charge(long spentNs, boolean tracked) {
@@ -49,6 +57,7 @@ final class CommandGroup {
         for (int run = 0; run < runs; run++) {
             long eachNs = (long) (shareNs * (double) sharesEach[run]);
             commands[run].countNanos(eachNs, lengths[run], tracked);
+            users[run].countNanos(eachNs * lengths[run]);
         }
     }
 

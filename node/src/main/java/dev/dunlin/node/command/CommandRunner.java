@@ -2,6 +2,7 @@
 package dev.dunlin.node.command;
 
 import dev.dunlin.base.Invariant;
+import dev.dunlin.node.acl.UserStats;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
@@ -539,8 +540,14 @@ public final class CommandRunner {
             }
             effects.clear();
         }
+        // Only now, so that AUTH counts for the user that it has logged in.
+        UserStats user = ctx.access().statsOf(client);
+        if (!again) {
+            user.countCommand();
+        }
         // Last, or the next command would be charged for logging this one.
-        timing.ended(client, command, args, alone, !runsAgain, startNs, reply, mark, ctx.unixMs());
+        timing.ended(
+                client, user, command, args, alone, !runsAgain, startNs, reply, mark, ctx.unixMs());
     }
 
     /// Replaces what a command has written since `mark` with its error.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.node.acl.UserStats;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.config.Directives;
@@ -11,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Measures how long commands take, for the times in INFO, the histograms, the slow log and the latency events.
+/// Measures how long commands take, for the times of commands and users in INFO, the histograms, the slow log and the latency events.
 ///
 /// Reading the clock before and after each command would cost more than many a command does. So commands that take time only
 /// for the bytes that they move (FAST ones, and SET) share one reading with their neighbours in the batch, and the time is
@@ -160,6 +161,7 @@ public final class CommandTiming {
     /// @param mark position in `reply` where its reply begins
     void ended(
             Client client,
+            UserStats user,
             Command command,
             Args args,
             boolean alone,
@@ -183,6 +185,8 @@ public final class CommandTiming {
             long spentNs = Math.max(0, markNs - startNs);
             command.countNanos(spentNs, 1, tracking);
             if (!alone) {
+                // The time of a script or EXEC includes that of its commands.
+                user.countNanos(spentNs);
                 observation.loop().commandsRan(spentNs);
             }
             if (settingsSeen != settings.changes()) {
@@ -199,7 +203,7 @@ public final class CommandTiming {
             load.addToGroup(command, args, sent + reply.bytesSince(mark));
         }
         long shares = bytes < SHARE_BYTES ? 1 : shares(args, sent + reply.bytesSince(mark));
-        group.add(command, shares);
+        group.add(command, user, shares);
         if (bytes > heaviestBytes) {
             heaviestBytes = bytes;
             heaviestCommand = command;

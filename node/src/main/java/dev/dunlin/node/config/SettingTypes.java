@@ -69,15 +69,22 @@ final class SettingTypes {
 
     /// Any number of words.
     static SettingType<List<String>> words() {
+        return words(Integer.MAX_VALUE);
+    }
+
+    static SettingType<List<String>> words(int countMax) {
         return new SettingType<>() {
             @Override
             public List<String> parse(List<String> words) {
+                if (words.size() > countMax) {
+                    throw new IllegalArgumentException("argument must be " + allowed());
+                }
                 return words.equals(List.of("")) ? List.of() : List.copyOf(words);
             }
 
             @Override
             public String allowed() {
-                return "words";
+                return countMax == Integer.MAX_VALUE ? "words" : "up to " + countMax + " words";
             }
 
             @Override

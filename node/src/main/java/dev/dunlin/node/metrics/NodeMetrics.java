@@ -57,6 +57,7 @@ final class NodeMetrics {
         server(page, node, info);
         clients(page, info);
         commands(page, node, info);
+        UserMetrics.write(page, node.users());
         keys(page, node.keyspace(), info);
         memory(page, node.memory());
         files(page, node.persistence(), node.appendOnly());

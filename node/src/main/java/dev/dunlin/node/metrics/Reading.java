@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.metrics;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.cluster.UserCounters;
 import dev.dunlin.base.feed.FeedStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.node.acl.User;
 import dev.dunlin.node.backup.ServiceReports;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Command;
@@ -12,6 +17,7 @@ import dev.dunlin.node.command.NodeServices;
 import dev.dunlin.node.command.server.ClusterSection;
 import dev.dunlin.node.command.server.InfoReport;
 import dev.dunlin.node.command.server.MemorySection;
+import dev.dunlin.node.config.AccessDirectives;
 import dev.dunlin.node.observe.CommandLog;
 import dev.dunlin.node.observe.DurabilityFacts;
 import dev.dunlin.node.observe.InfoSection;
@@ -25,6 +31,7 @@ import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.replication.SyncStatus;
 import dev.dunlin.store.keyspace.Keyspace;
 import java.security.cert.X509Certificate;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param info some sections of INFO. Most metrics are one of their fields, as in redis_exporter
 /// @param keyspace the databases that have keys
+/// @param users by the names in `metrics-users`
 /// @param cluster null without a cluster, and until the node has joined it
 public record Reading(
         String info,
@@ -45,6 +53,7 @@ public record Reading(
         PersistenceFacts.Aof appendOnly,
         List<Keys> keyspace,
         List<Calls> commands,
+        Map<String, UserCounters> users,
         Durations durations,
         Map<String, Long> errors,
         int slowCommands,
@@ -160,6 +169,17 @@ public record Reading(
         }
     }
 
+    /// A user that does not exist has zeros, so that its series exist before its first command.
+    private static Map<String, UserCounters> users(CommandContext ctx) {
+        var users = new HashMap<String, UserCounters>();
+        for (String name : ctx.services().settings().get(AccessDirectives.METRICS_USERS)) {
+            String asSent = new String(name.getBytes(UTF_8), ISO_8859_1);
+            User user = ctx.access().users().find(asSent);
+            users.put(name, user == null ? UserCounters.none(asSent) : user.counters());
+        }
+        return users;
+    }
+
     /// Reads a node. On its loop.
     public static Reading of(CommandContext ctx, List<X509Certificate> certificates) {
         NodeServices node = ctx.services();
@@ -173,6 +193,7 @@ public record Reading(
                 node.appendOnly().facts(ctx.steadyMs()),
                 Keys.of(ctx.keyspace()),
                 commands.stream().map(Calls::of).toList(),
+                users(ctx),
                 Durations.of(commands),
                 Map.copyOf(node.stats().errors()),
                 node.observation().log(CommandLog.Kind.SLOW).size(),

@@ -22,9 +22,14 @@ public enum InfoSection {
     LATENCYSTATS("Latencystats"),
     CLUSTER("Cluster"),
     KEYSPACE("Keyspace"),
-    KEYSIZES("Keysizes");
+    KEYSIZES("Keysizes"),
+    USERSTATS("Userstats"),
+    DENIALS("Denials");
 
     private static final Set<InfoSection> ON_DEMAND = Set.of(COMMANDSTATS, LATENCYSTATS);
+
+    /// These name users, and people paste `INFO everything` into bug reports.
+    private static final Set<InfoSection> ONLY_BY_NAME = Set.of(USERSTATS, DENIALS);
 
     private final String title;
 
@@ -46,7 +51,7 @@ public enum InfoSection {
         for (String argument : arguments) {
             switch (argument.toLowerCase(Locale.ROOT)) {
                 case "default" -> sections.addAll(defaults());
-                case "all", "everything" -> sections.addAll(List.of(values()));
+                case "all", "everything" -> sections.addAll(all());
                 case "module_list" -> sections.add(MODULES);
                 case String name -> {
                     for (InfoSection section : values()) {
@@ -60,8 +65,12 @@ public enum InfoSection {
         return sections;
     }
 
+    private static Set<InfoSection> all() {
+        return EnumSet.complementOf(EnumSet.copyOf(ONLY_BY_NAME));
+    }
+
     private static Set<InfoSection> defaults() {
-        Set<InfoSection> sections = EnumSet.allOf(InfoSection.class);
+        Set<InfoSection> sections = all();
         sections.removeAll(ON_DEMAND);
         return sections;
     }

@@ -49,6 +49,7 @@ class DashboardAndAlertsTest {
                                 "http-port",
                                 "" + ports.get(0),
                                 "cluster-enabled yes",
+                                "metrics-users default",
                                 "repl-diskless-sync-delay 0");
                 Node replica =
                         TestNodes.start(

@@ -100,6 +100,28 @@ class MetricsTest {
     }
 
     @Test
+    void givenMetricsUsers_whenScraped_thenOnlyTheseHaveSeries() throws Exception {
+        try (Node node = start();
+                var client = new RawConnection(node.port())) {
+            for (String user : List.of("planted", "shop")) {
+                ask(node, "ACL", "SETUSER", user, "on", "nopass", "+ping");
+                client.call("AUTH", user, "x");
+                client.call("PING");
+                client.call("GET", "a");
+            }
+            assertThat(ask(node, "CONFIG", "SET", "metrics-users", "a ".repeat(64) + "b"))
+                    .startsWith("-ERR");
+            ask(node, "CONFIG", "SET", "metrics-users", "shop future} shop");
+
+            Scrape page = Scrape.with(port, "dunlin_user_commands_total{user=\"shop\"}", 2);
+
+            assertThat(page.value("dunlin_user_denials_total{user=\"shop\"}")).isOne();
+            assertThat(page.value("dunlin_user_commands_total{user=\"future}\"}")).isZero();
+            assertThat(page.text()).doesNotContain("planted", "user=\"default");
+        }
+    }
+
+    @Test
     void givenAScriptThatDoesNotEnd_whenScraped_thenThePageSaysThatTheNodeDoesNotAnswer()
             throws Exception {
         try (Node node = start();

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.cluster;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
@@ -40,6 +43,22 @@ public final class Info {
     public static long number(Map<String, String> info, String field, long otherwise) {
         String text = info.getOrDefault(field, "").strip();
         return !text.isEmpty() && NUMBER.matcher(text).matches() ? Long.parseLong(text) : otherwise;
+    }
+
+    /// {@return the records in the fields whose names have a prefix, in no order} Those that cannot be read are left out.
+    static <T> List<T> records(
+            Map<String, String> info, String prefix, Function<Fields, T> reader) {
+        var records = new ArrayList<T>();
+        info.forEach((name, value) -> {
+            try {
+                if (name.startsWith(prefix)) {
+                    records.add(reader.apply(Fields.parse(value.strip())));
+                }
+            } catch (IllegalArgumentException _) {
+                // These are statistics, so the others are still useful.
+            }
+        });
+        return records;
     }
 
     /// {@return the keys in all databases}

@@ -207,6 +207,7 @@ public final class ConfigCommands {
         ctx.keyspace().resetFreedEntries();
         services.replication().stats().reset();
         services.commands().allRows().forEach(Command::resetCounters);
+        ctx.access().users().resetStats();
         services.observation().reset(ctx.keyspace().usedBytes());
         reply.ok();
     }

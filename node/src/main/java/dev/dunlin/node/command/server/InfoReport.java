@@ -82,6 +82,8 @@ public final class InfoReport {
             case CLUSTER -> ClusterSection.write(text, ctx, showsCluster);
             case KEYSPACE -> keyspace(text);
             case KEYSIZES -> ctx.keySizes().request().forEach(sizes -> sizes.writeInfo(text));
+            case USERSTATS -> ctx.access().info().writeStats(text);
+            case DENIALS -> ctx.access().info().writeDenials(text, ctx.steadyMs());
         }
     }
 

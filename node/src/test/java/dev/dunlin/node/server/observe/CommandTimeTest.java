@@ -74,9 +74,7 @@ class CommandTimeTest {
     @Test
     void givenALargeFastCommand_whenItSharesTheClock_thenSmallOnesAreNotChargedForIt() {
         String members =
-                IntStream.range(0, 1500)
-                        .mapToObj(i -> " member" + i)
-                        .collect(Collectors.joining());
+                IntStream.range(0, 1500).mapToObj(i -> " member" + i).collect(Collectors.joining());
         assertFarCheaper("ping", "sadd", "SADD s" + members + "\r\nPING\r\n");
     }
 }
