@@ -10,6 +10,7 @@ import dev.dunlin.cli.output.OutputFormat;
 import dev.dunlin.controlplane.v1.ClusterLoad;
 import dev.dunlin.controlplane.v1.GetLoadRequest;
 import dev.dunlin.controlplane.v1.LoadMetric;
+import dev.dunlin.controlplane.v1.UserLoads;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,14 +20,17 @@ import picocli.CommandLine.Option;
 @Command(
         name = "top",
         description = {
-            "Show the busiest shards, slots and keys.",
+            "Show the busiest users, shards, slots and keys.",
             "On a terminal it refreshes until Ctrl-C. Only primaries are measured."
         },
         footer = {
             "",
             "It runs HOTKEYS, which replaces the results of an earlier session; --keys 0",
-            "avoids that. The nodes' user needs +hotkeys. With a control plane, it needs the",
-            "role viewer.",
+            "avoids that. The nodes' user needs +hotkeys, and +acl|users for the users. With",
+            "a control plane, it needs the role viewer.",
+            "",
+            "A user's CPU is the execution time of its commands. A shard's OVERHEAD is its",
+            "memory besides the data: mostly the replication backlog and client buffers.",
             "",
             "Examples:",
             "  clusterctl top",
@@ -34,6 +38,12 @@ import picocli.CommandLine.Option;
             "  clusterctl top --interval 10 -o json  one measurement, for a script"
         })
 final class TopCommand implements Callable<Integer> {
+    private static final UserLoads OF_OLDER_CONTROL_PLANE =
+            UserLoads.newBuilder()
+                    .addUnavailable(
+                            "the load by user is unavailable: the control plane is 1.3.0 or older")
+                    .build();
+
     private final Session session;
 
     /// The order of the slots.
@@ -50,6 +60,13 @@ final class TopCommand implements Callable<Integer> {
             description =
                     "Order of the slots: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
     By by = By.ops;
+
+    @Option(
+            names = "--users",
+            paramLabel = "N",
+            defaultValue = "10",
+            description = "How many ACL users to show, by CPU time. Default: ${DEFAULT-VALUE}.")
+    int users = 10;
 
     @Option(
             names = "--slots",
@@ -92,6 +109,7 @@ final class TopCommand implements Callable<Integer> {
         var request =
                 GetLoadRequest.newBuilder()
                         .setWindowMs((int) (intervalSeconds * 1000))
+                        .setUsersMax(users)
                         .setSlotsMax(slots)
                         .setKeysMax(keys)
                         .setOrder(
@@ -109,6 +127,9 @@ final class TopCommand implements Callable<Integer> {
         try (Connection connection = session.connect(common)) {
             do {
                 ClusterLoad load = connection.call(c -> c.load().get(request));
+                if (users > 0 && !load.hasUsers()) {
+                    load = load.toBuilder().setUsers(OF_OLDER_CONTROL_PLANE).build();
+                }
                 if (repeats) {
                     session.printScreen(
                             common.output, LoadView.render(load), LoadView.document(load));

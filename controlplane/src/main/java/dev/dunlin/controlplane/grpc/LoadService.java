@@ -13,6 +13,7 @@ import dev.dunlin.controlplane.load.KeySums;
 import dev.dunlin.controlplane.load.Metric;
 import dev.dunlin.controlplane.load.ShardUsage;
 import dev.dunlin.controlplane.load.Usage;
+import dev.dunlin.controlplane.load.UserUsage;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.v1.BigKey;
@@ -25,6 +26,7 @@ import dev.dunlin.controlplane.v1.LoadMetric;
 import dev.dunlin.controlplane.v1.LoadServiceGrpc;
 import dev.dunlin.controlplane.v1.ShardLoad;
 import dev.dunlin.controlplane.v1.SlotLoad;
+import dev.dunlin.controlplane.v1.UserLoads;
 import dev.dunlin.controlplane.workflow.Changes;
 import dev.dunlin.controlplane.workflow.LoadChanges;
 import dev.dunlin.controlplane.workflow.plan.Refused;
@@ -40,6 +42,7 @@ public final class LoadService extends LoadServiceGrpc.LoadServiceImplBase {
     private static final int WINDOW_MS_DEFAULT = 2000;
     private static final int BIG_KEYS_DEFAULT = 20;
     private static final int BIG_KEYS_MAX = 1000;
+    private static final int USERS_MAX = 1000;
     private static final int NAME_BYTES_MAX = 1024;
     private static final long PROGRESS_NS = 250_000_000L;
 
@@ -80,8 +83,11 @@ public final class LoadService extends LoadServiceGrpc.LoadServiceImplBase {
                             request.getWindowMs() == 0 ? WINDOW_MS_DEFAULT : request.getWindowMs();
                     List<ShardUsage> shards =
                             load.measure(changes.snapshot(), windowMs, request.getKeysMax());
-                    return ClusterLoad.newBuilder()
-                            .setWindowMs(windowMs)
+                    var reply = ClusterLoad.newBuilder();
+                    if (request.getUsersMax() > 0) {
+                        reply.setUsers(users(shards, Math.min(request.getUsersMax(), USERS_MAX)));
+                    }
+                    return reply.setWindowMs(windowMs)
                             .addAllShards(shards.stream().map(LoadService::shard).toList())
                             .addAllSlots(slots(shards, order, Math.max(0, request.getSlotsMax())))
                             .addAllKeys(keys(shards, order, request.getKeysMax()))
@@ -90,12 +96,28 @@ public final class LoadService extends LoadServiceGrpc.LoadServiceImplBase {
     }
 
     private static ShardLoad shard(ShardUsage shard) {
-        return ShardLoad.newBuilder()
-                .setPrimaryAddress(shard.primary().name())
+        var message = ShardLoad.newBuilder();
+        Optional.ofNullable(shard.dataBytes()).ifPresent(message::setDataBytes);
+        return message.setPrimaryAddress(shard.primary().name())
                 .setSlotCount(shard.primary().slots().count())
                 .setUsage(usage(shard.total()))
                 .setProblem(shard.problem())
                 .build();
+    }
+
+    private static UserLoads users(List<ShardUsage> shards, int limit) {
+        List<UserUsage> users = UserUsage.of(shards);
+        var message = UserLoads.newBuilder().setOmitted(Math.max(0, users.size() - limit));
+        for (UserUsage user : users.subList(0, Math.min(limit, users.size()))) {
+            message.addBusiestBuilder()
+                    .setName(name(user.name()))
+                    .setCommands(user.commands())
+                    .setCpu(user.cpu())
+                    .setBytesIn(user.bytesIn())
+                    .setBytesOut(user.bytesOut())
+                    .setDenials(user.denials());
+        }
+        return message.addAllUnavailable(UserUsage.unavailable(shards)).build();
     }
 
     private static List<SlotLoad> slots(List<ShardUsage> shards, Metric order, int limit) {

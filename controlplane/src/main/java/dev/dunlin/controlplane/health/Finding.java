@@ -108,6 +108,7 @@ public record Finding(Check check, Severity severity, String object, Advice seen
         NO_REHEARSAL,
         REHEARSAL_OLD,
         CHECK_FAILED,
+        ACL_DENIALS,
         REHEARSAL_PASSED;
 
         private int rank() {

@@ -95,6 +95,7 @@ public final class HealthChecks {
         findings.collect(
                 "durability", () -> DurabilityChecks.run(snapshot, moving, checks.remedies));
         findings.collect("clients", () -> ClientChecks.run(snapshot));
+        findings.collect("denials", () -> DenialChecks.run(snapshot));
         findings.collect(
                 "backups",
                 () ->

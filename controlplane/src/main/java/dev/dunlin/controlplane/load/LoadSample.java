@@ -42,6 +42,7 @@ public final class LoadSample {
     private record Reading(
             long atNs,
             @Nullable Usage total,
+            @Nullable Long dataBytes,
             @Nullable Map<Integer, Usage> slots,
             String problem) {}
 
@@ -52,6 +53,7 @@ public final class LoadSample {
     private final Map<HostPort, ClusterNode> primaries = new LinkedHashMap<>();
     private final Map<HostPort, Boolean> sessions;
     private final Map<HostPort, Reading> first;
+    private final Map<HostPort, UserReading> firstUsers;
 
     /// @param keysMax how many hot keys each primary is to find; 0 for none
     public LoadSample(
@@ -67,6 +69,9 @@ public final class LoadSample {
         }
         first = round.ask(primaries.keySet(), node -> read(node, false));
         sessions = keysMax == 0 ? Map.of() : round.ask(primaries.keySet(), this::startSession);
+        // Last here and first at the end, so that our own user is not charged for the other
+        // readings.
+        firstUsers = round.ask(primaries.keySet(), this::readUsers);
     }
 
     /// {@return the load of each primary since the start, in the order of their slots}
@@ -78,6 +83,8 @@ public final class LoadSample {
     }
 
     private ShardUsage usage(HostPort node) {
+        ShardUsage.Users users =
+                readUsers(node).since(Objects.requireNonNull(firstUsers.get(node)));
         Reading before = Objects.requireNonNull(first.get(node));
         Reading after = read(node, true);
         double seconds = Math.max(1, after.atNs() - before.atNs()) / 1e9;
@@ -99,13 +106,20 @@ public final class LoadSample {
                 before.total() == null || after.total() == null
                         ? Usage.NONE
                         : after.total().perSecondSince(before.total(), seconds),
+                after.dataBytes(),
+                users,
                 slots,
                 keys,
                 problem);
     }
 
+    private UserReading readUsers(HostPort node) {
+        return UserReading.of(client, node, clockNs);
+    }
+
     private Reading read(HostPort node, boolean withMemory) {
         Usage total = null;
+        Long dataBytes = null;
         long atNs = clockNs.getAsLong();
         try {
             Map<String, String> info = client.info(node);
@@ -118,9 +132,12 @@ public final class LoadSample {
                             (double) Info.number(info, "total_net_output_bytes", 0),
                             Info.keys(info),
                             Info.number(info, "used_memory", 0));
+            long dataset = Info.number(info, "used_memory_dataset", -1);
+            dataBytes = dataset < 0 ? null : dataset;
             return new Reading(
                     atNs,
                     total,
+                    dataBytes,
                     slots(
                             withMemory
                                     ? client.ask(node, "CLUSTER", "SLOT-LOAD", "MEMORY")
@@ -130,6 +147,7 @@ public final class LoadSample {
             return new Reading(
                     atNs,
                     total,
+                    dataBytes,
                     null,
                     e.reason() == NodeException.Reason.OTHER
                             ? node

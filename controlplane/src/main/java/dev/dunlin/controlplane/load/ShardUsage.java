@@ -9,14 +9,20 @@ import org.jspecify.annotations.Nullable;
 /// The load of one primary during a window.
 ///
 /// @param total of the whole process
+/// @param dataBytes the part of its memory that keys and values take; null if it did not say
 /// @param slots only those that have keys or commands; null if the node does not count by slot
-/// @param problem what could not be measured, and why; empty if everything was
+/// @param problem what could not be measured, and why; empty if everything was, apart from the users
 public record ShardUsage(
         ClusterNode primary,
         Usage total,
+        @Nullable Long dataBytes,
+        Users users,
         @Nullable Map<Integer, Usage> slots,
         List<HotKey> keys,
         String problem) {
+    /// @param unavailable why the node has not reported its users; else empty
+    public record Users(List<UserUsage> active, String unavailable) {}
+
     /// A key that takes much CPU time or many bytes.
     ///
     /// @param name one character for each byte

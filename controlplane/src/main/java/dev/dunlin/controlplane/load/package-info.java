@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Measures the load of shards, slots and keys.
+/// Measures the load of shards, users, slots and keys.
 ///
 /// Read [LoadSample] first, which asks the primaries twice; then [ShardUsage], its result; then [BigKeyScan].
 @NullMarked

@@ -12,6 +12,7 @@ import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.LastView;
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.RecentDenial;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.config.ConfigItem;
@@ -59,7 +60,8 @@ public final class LettuceNodeClient implements NodeClient {
                     "errorstats",
                     "cluster",
                     "sentinel",
-                    "keyspace");
+                    "keyspace",
+                    RecentDenial.SECTION);
 
     /// Added to a time limit that the node applies itself, so that the node's own answer comes
     /// first.

@@ -386,6 +386,9 @@ class FindingsPageTest {
             case SYNC_FAILED -> row("WARN; INFO if the shard lacks no copy",
                     "A primary has dropped a replica, a backup, an archiver or a standby agent, or a full sync has failed.",
                     "See [A sync fails](../operate/troubleshooting.md#a-sync-fails).");
+            case ACL_DENIALS -> row("WARN",
+                    "The rules of a user have denied its commands at least 5 times. The finding ends 10 minutes after the last denial, or when the rules change. It needs `+acl\\|users`, and ignores what monitoring merely tries, such as CONFIG GET.",
+                    "Run `call ACL LOG` to see the clients and keys. Correct the application, or [allow what it needs](../operate/security.md#users).");
             case WRITES_PAUSED -> row("WARN",
                     "CLIENT PAUSE holds the writes of a primary for more than 10 further seconds.",
                     "Run `call CLIENT UNPAUSE`, unless the pause is still needed.");

@@ -96,6 +96,29 @@ class ClientHealthTest {
                 });
     }
 
+    @Test
+    void givenDenialsOnSeveralNodes_whenChecked_thenOnlyRepeatedOnesOfApplicationsAreFindings()
+            throws Exception {
+        String keys = "user=j%C3%B6bs;command=keys;reason=command;count=2;ago_ms=130000";
+        info(7001, "denial_0=" + keys + " denial_1=odd");
+        info(7002, "denial_0=" + keys);
+        info(7003, "denial_0=user=probe;command=config|get;reason=command;count=900;ago_ms=0");
+        assertThat(problems()).isEmpty();
+
+        info(7004, "denial_0=user=j%C3%B6bs;command=get;reason=key;count=1;ago_ms=500000");
+
+        assertThat(problems())
+                .singleElement()
+                .satisfies(finding -> {
+                    assertThat(finding.check()).isEqualTo(Finding.Check.ACL_DENIALS);
+                    assertThat(finding.object()).isEqualTo("user jöbs");
+                    assertThat(finding.evidence())
+                            .isEqualTo(
+                                    "its rules have denied KEYS 4 times, GET on a key once, most recently 2 min ago");
+                    assertThat(finding.remedy().note()).contains("add +keys");
+                });
+    }
+
     @ParameterizedTest
     @CsvSource({
         "used_memory=60000000, true",

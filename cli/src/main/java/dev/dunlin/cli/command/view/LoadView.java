@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The load of shards, slots and keys, for people and for programs.
+/// The load of users, shards, slots and keys, for people and for programs.
 public final class LoadView {
     private static final int BAR_WIDTH = 10;
     private static final int KEY_CHARS_MAX = 60;
@@ -35,9 +35,12 @@ public final class LoadView {
                         .mapToDouble(shard -> shard.getUsage().getCommands())
                         .max()
                         .orElse(0);
-        var shards = new Table("SHARD", "SLOTS", "OPS/S", "", "CPU", "IN/S", "OUT/S", "MEMORY");
+        var shards =
+                new Table(
+                        "SHARD", "SLOTS", "OPS/S", "", "CPU", "IN/S", "OUT/S", "DATA", "OVERHEAD");
         for (ShardLoad shard : load.getShardsList()) {
             Usage usage = shard.getUsage();
+            long overheadBytes = Math.max(0, usage.getMemoryBytes() - shard.getDataBytes());
             shards.row(
                     shard.getPrimaryAddress(),
                     shard.getSlotCount(),
@@ -52,7 +55,8 @@ public final class LoadView {
                     Words.percent(usage.getCpu()),
                     rate(usage.getBytesIn()),
                     rate(usage.getBytesOut()),
-                    Words.bytes(usage.getMemoryBytes()));
+                    shard.hasDataBytes() ? Words.bytes(shard.getDataBytes()) : "-",
+                    shard.hasDataBytes() ? Words.bytes(overheadBytes) : "-");
         }
         var slots =
                 new Table(
@@ -80,7 +84,9 @@ public final class LoadView {
                                 key.hasCpu() ? Words.percent(key.getCpu()) : "-",
                                 key.hasBytes() ? rate(key.getBytes()) : "-",
                                 name(key.getKey())));
-        return Stream.of(shards, slots, keys)
+        String users = UserLoadView.render(load.getUsers());
+        return (users.isEmpty() ? "" : users + "\n")
+                + Stream.of(shards, slots, keys)
                         .filter(table -> !table.isEmpty())
                         .map(Table::render)
                         .collect(Collectors.joining("\n"))
@@ -91,7 +97,7 @@ public final class LoadView {
                         .collect(Collectors.joining());
     }
 
-    private static String rate(double bytes) {
+    static String rate(double bytes) {
         return Words.bytes(Math.round(bytes));
     }
 
@@ -103,35 +109,35 @@ public final class LoadView {
     public static Map<String, Object> document(ClusterLoad load) {
         var document = Document.of("ClusterLoad");
         document.put("spec", map("windowMs", load.getWindowMs()));
-        document.put(
-                "status",
+        var status =
                 map(
-                        "shards",
-                                load.getShardsList().stream()
-                                        .map(shard ->
-                                                with(
-                                                        map(
-                                                                "primary",
-                                                                shard.getPrimaryAddress(),
-                                                                "slotCount",
-                                                                shard.getSlotCount(),
-                                                                "problem",
-                                                                shard.getProblem()),
-                                                        shard.getUsage()))
-                                        .toList(),
-                        "slots",
-                                load.getSlotsList().stream()
-                                        .map(slot ->
-                                                with(
-                                                        map(
-                                                                "slot",
-                                                                slot.getSlot(),
-                                                                "primary",
-                                                                slot.getPrimaryAddress()),
-                                                        slot.getUsage()))
-                                        .toList(),
-                        "keys", load.getKeysList().stream().map(LoadView::hotKey).toList()));
+                        "shards", load.getShardsList().stream().map(LoadView::shard).toList(),
+                        "slots", load.getSlotsList().stream().map(LoadView::slot).toList(),
+                        "keys", load.getKeysList().stream().map(LoadView::hotKey).toList());
+        if (load.hasUsers()) {
+            status.putAll(UserLoadView.status(load.getUsers()));
+        }
+        document.put("status", status);
         return document;
+    }
+
+    private static Map<String, Object> shard(ShardLoad shard) {
+        var row =
+                with(
+                        map(
+                                "primary", shard.getPrimaryAddress(),
+                                "slotCount", shard.getSlotCount(),
+                                "problem", shard.getProblem()),
+                        shard.getUsage());
+        if (shard.hasDataBytes()) {
+            row.put("dataBytes", shard.getDataBytes());
+        }
+        return row;
+    }
+
+    private static Map<String, Object> slot(SlotLoad slot) {
+        return with(
+                map("slot", slot.getSlot(), "primary", slot.getPrimaryAddress()), slot.getUsage());
     }
 
     private static Map<String, Object> with(Map<String, Object> row, Usage usage) {
