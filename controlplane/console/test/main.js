@@ -9,6 +9,7 @@ import { incident } from './incident.js';
 import { thousandNodes } from './large.js';
 import { changeSetting, lookAround, loseProcesses, rebalance, viewOnly } from './live.js';
 import { Tab } from './tab.js';
+import { traffic } from './traffic.js';
 
 const {
   values,
@@ -36,6 +37,7 @@ try {
   cluster.startLoad();
   await lookAround(tab, cluster);
   await viewOnly(await Tab.open(browser), cluster);
+  await traffic(await Tab.open(browser), cluster);
   await rebalance(tab);
   cluster.stopLoad();
   assert.equal(await cluster.missingKeys(), 0);

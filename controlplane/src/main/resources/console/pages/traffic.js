@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Hot keys, slow commands and big keys of the whole cluster.
+// Users, hot keys, slow commands and big keys of the whole cluster.
 import { call, stream } from '../api.js';
 import { confirmChange } from '../confirm.js';
-import { bytes, count, date, duration, orUnknown, percent, printable, whole } from '../format.js';
+import { bytes, capital, count, date, duration, orUnknown, percent, printable, rate, whole } from '../format.js';
 import { h } from '../dom.js';
 import { load, may, poll, redraw } from '../state.js';
 import {
@@ -24,43 +24,97 @@ import {
 } from '../widgets.js';
 
 /** What monitoring and replication send. OwnCommands.java has the same list. */
-const OWN_COMMANDS = /^(info|cluster|latency|slowlog|hotkeys|config|acl|storedconfig|replconf|psync|hello|auth|client)$/i;
+const OWN_COMMANDS = /^(info|cluster|latency|slowlog|hotkeys|config|acl|storedconfig|replconf|psync|hello|auth|client|ping|function)$/i;
 
-function hotKeys() {
-  /** @type {Loaded<Api.Replies['LoadService/Get']>} */
+/** @typedef {Api.ClusterLoad & {endedMs: number}} Measurement */
+
+const REQUEST = { usersMax: 10, keysMax: 5, slotsMax: 1000, windowMs: 1000 };
+const MEASURING = 'Measuring for one second…';
+
+/** @param {Measurement | undefined} measurement */
+const measuredAt = (measurement) => measurement && muted(`Measured ${date(measurement.endedMs)}`);
+
+/** @param {Measurement} measurement */
+function users({ users }) {
+  const { busiest = [], omitted = 0, unavailable = [] } = users ?? {};
+  return [
+    unavailable.map((sentence) => notice('info', capital(sentence))),
+    busiest.length === 0
+      ? unavailable.length === 0 && empty('No user was active during the measurement.')
+      : table(
+          ['User', '#CPU', '#Commands', '#In', '#Out', '#Denied'],
+          busiest.map((user) => [
+            code(printable(user.name)),
+            percent(user.cpu),
+            `${rate(user.commands)}/s`,
+            `${bytes(user.bytesIn)}/s`,
+            `${bytes(user.bytesOut)}/s`,
+            `${rate(user.denials)}/s`,
+          ]),
+        ),
+    omitted > 0 && muted(`and ${count(omitted, 'more user')}`),
+  ];
+}
+
+/** Says which key makes a slot hot. @param {Api.HotKey[]} keys @param {number} slot */
+function keyOfSlot(keys, slot) {
+  const [key] = keys.filter((key) => key.slot === slot).sort((a, b) => (b.cpu ?? 0) - (a.cpu ?? 0));
+  return key
+    ? notice(
+        'info',
+        `The hottest key of slot ${slot} is `,
+        code(printable(key.key)),
+        '. A rebalance cannot split a slot. Cache the key in the clients, read it from replicas, or split it into several keys.',
+      )
+    : notice('info', `No key of slot ${slot} was among the hottest during this measurement.`);
+}
+
+/** @param {Measurement} measurement @param {string | null} hotSlot */
+const hotKeys = ({ keys, shards, slots }, hotSlot) => [
+  shards
+    .filter((shard) => shard.problem)
+    .slice(0, 3)
+    .map((shard) => notice('warn', shard.problem)),
+  hotSlot !== null && /^\d{1,5}$/.test(hotSlot) && keyOfSlot(keys, Number(hotSlot)),
+  keys.length === 0
+    ? empty('No key was used during the measurement.')
+    : table(
+        ['Key', 'Slot', 'Primary', '#Commands in its slot', '#CPU', '#Network'],
+        keys.map((key) => [
+          code(printable(key.key)),
+          slotLink(key.slot),
+          key.primaryAddress,
+          orUnknown(slots.find(({ slot }) => slot === key.slot)?.usage, (usage) => `${whole(usage.commands)}/s`),
+          key.cpu === undefined ? '–' : percent(key.cpu),
+          key.bytes === undefined ? '–' : `${bytes(key.bytes)}/s`,
+        ]),
+      ),
+];
+
+/** The users and the hot keys, which one measurement finds. @param {string | null} hotSlot the slot whose key the reader looks for */
+function measuredLoad(hotSlot) {
+  /** @type {Loaded<Measurement>} */
   let result = {};
   // Tracking keys costs the nodes CPU time, so it is not repeated unasked.
-  const measure = () => load((result = {}), () => call('LoadService/Get', { keysMax: 5, slotsMax: 1000, windowMs: 1000 }));
+  const measure = () => load((result = {}), async () => ({ ...(await call('LoadService/Get', REQUEST)), endedMs: Date.now() }));
   void measure();
-  return () =>
+  /** @param {string} title @param {(measurement: Measurement) => Child} view */
+  const measured = (title, view) =>
     card(
-      'Hot keys',
+      title,
       h(
         'div.actions',
         {},
+        measuredAt(result.value),
         commandLine('clusterctl top --once'),
         action('Measure again', 'viewer', () => [measure(), redraw()]),
       ),
-      loaded(result, 'Measuring for one second…', ({ keys, shards, slots }) => [
-        shards
-          .filter((shard) => shard.problem)
-          .slice(0, 3)
-          .map((shard) => notice('warn', shard.problem)),
-        keys.length === 0
-          ? empty('No key was used during the measurement.')
-          : table(
-              ['Key', 'Slot', 'Primary', '#Commands in its slot', '#CPU', '#Network'],
-              keys.map((key) => [
-                code(printable(key.key)),
-                slotLink(key.slot),
-                key.primaryAddress,
-                orUnknown(slots.find(({ slot }) => slot === key.slot)?.usage, (usage) => `${whole(usage.commands)}/s`),
-                key.cpu === undefined ? '–' : percent(key.cpu),
-                key.bytes === undefined ? '–' : `${bytes(key.bytes)}/s`,
-              ]),
-            ),
-      ]),
+      loaded(result, MEASURING, view),
     );
+  return () => {
+    const cards = [measured('Users', users), measured('Hot keys', (measurement) => hotKeys(measurement, hotSlot))];
+    return hotSlot === null ? cards : cards.reverse();
+  };
 }
 
 /** @param {Api.SlowCommand} slow */
@@ -156,9 +210,12 @@ function bigKeys(signal) {
   /** @type {Api.BigKeys | undefined} */
   let latest;
   let scanning = false;
+  let scannedMs = 0;
   const scan = async () => {
     [scanning, latest] = [true, undefined];
-    await load(outcome, () => stream('LoadService/FindBigKeys', {}, signal, (message) => [(latest = message), redraw()]));
+    await load(outcome, () =>
+      stream('LoadService/FindBigKeys', {}, signal, (message) => [(latest = message), (scannedMs = Date.now()), redraw()]),
+    );
     scanning = false;
   };
   const ask = () =>
@@ -176,7 +233,7 @@ function bigKeys(signal) {
       failure(outcome.error),
       scanning && bar(Number(latest?.keysScanned ?? 0), Number(latest?.keysTotal ?? 1), 'Keys scanned'),
       latest
-        ? muted(`${whole(latest.keysScanned)} of ${count(latest.keysTotal, 'key')} scanned`)
+        ? muted(`${whole(latest.keysScanned)} of ${count(latest.keysTotal, 'key')} scanned${scanning ? '' : `, ${date(scannedMs)}`}`)
         : !scanning && empty('A scan sums the keys by prefix and by database, and lists the 20 largest.'),
       latest && latest.databases.length > 0 && keySums(latest),
       latest &&
@@ -189,7 +246,7 @@ function bigKeys(signal) {
 }
 
 /** @type {PageSetup} */
-export function traffic({ signal }) {
-  const views = [hotKeys(), slowCommands(signal), bigKeys(signal)];
+export function traffic({ signal, query }) {
+  const views = [measuredLoad(query.get('slot')), slowCommands(signal), bigKeys(signal)];
   return () => views.map((view) => view());
 }

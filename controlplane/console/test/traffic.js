@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+// The Traffic page: who uses the cluster, and the way to a hot key.
+import assert from 'node:assert/strict';
+import { HOT_KEY } from './cluster.js';
+
+/** @typedef {import('./cluster.js').Cluster} Cluster @typedef {import('./tab.js').Tab} Tab */
+
+const USER = '<img/src=x/onerror=alert(3)>';
+
+/** @param {Tab} tab @param {string} title */
+const card = ({ page }, title) => page.locator('section.card').filter({ has: page.getByRole('heading', { name: title }) });
+
+/** Only the first node has the user, which is deleted afterwards. @param {Tab} tab @param {Cluster} cluster */
+async function slowScripts(tab, cluster) {
+  const { port } = cluster;
+  await cluster.send(port, 'ACL', 'SETUSER', USER, 'on', 'nopass', '+@all', '~*');
+  await cluster.send(port, 'AUTH', USER, 'any');
+  const scripts = setInterval(() => void cluster.send(port, 'EVAL', 'for i = 1, 1000000 do end return 1', '0'), 100);
+  try {
+    await tab.go('Traffic');
+    await card(tab, 'Users').getByRole('row').nth(1).getByText(USER).waitFor();
+    for (const title of ['Users', 'Hot keys'])
+      await card(tab, title)
+        .getByText(/^Measured .*\d:\d\d/)
+        .waitFor();
+  } finally {
+    clearInterval(scripts);
+  }
+  await cluster.send(port, 'AUTH', 'default', cluster.password);
+  await cluster.send(port, 'ACL', 'DELUSER', USER);
+}
+
+/** Changes the real replies of a method. @param {Tab} tab @param {string} method @param {object} fields */
+const override = ({ page }, method, fields) =>
+  page.route(`**/api/v1/${method}`, async (route) => route.fulfill({ json: { ...(await (await route.fetch()).json()), ...fields } }));
+
+/** @param {Tab} tab @param {Cluster} cluster */
+export async function traffic(tab, cluster) {
+  const { page } = tab;
+  await tab.signIn(cluster.url, cluster.adminToken);
+  await slowScripts(tab, cluster);
+
+  const slot = (await cluster.send(cluster.port, 'CLUSTER', 'KEYSLOT', HOT_KEY)).slice(1);
+  await tab.go('Overview');
+  await page.evaluate((hash) => (location.hash = hash), `#/traffic?slot=${slot}`);
+  await tab.see(`The hottest key of slot ${slot} is ${HOT_KEY}.`);
+  await tab.check('traffic-users');
+
+  const slow = { address: 'node', timeMs: '1', durationMicroseconds: '1', clientName: '', clientAddress: 'client', arguments: [] };
+  const commands = ['PING', 'FUNCTION', 'FCALL'].map((command) => ({ ...slow, command }));
+  await override(tab, 'ConsoleService/ListSlowCommands', { commands });
+  await override(tab, 'LoadService/Get', {
+    users: { busiest: [], omitted: 0, unavailable: ['the load by user is unavailable: a reason'] },
+  });
+  await tab.go('Overview');
+  await tab.go('Traffic');
+  await tab.see('The load by user is unavailable: a reason');
+  assert.doesNotMatch(await card(tab, 'Users').innerText(), /No user was active/);
+  await tab.see('FCALL');
+  assert.deepEqual(await card(tab, 'Slow commands').locator('td code').allInnerTexts(), ['FCALL']);
+  assert.deepEqual(tab.errors, []);
+  await page.unrouteAll({ behavior: 'wait' });
+  await page.close();
+}
