@@ -362,6 +362,7 @@ class ArchitectureTest {
                     "lossless.SlowCommits",
                     "lossless.StopLimit",
                     "lossless.UncommittedKeys",
+                    "observe.StallLog",
                     "persistence.SavePoints",
                     "persistence.SaveTries",
                     "persistence.aof.GroupCommit",

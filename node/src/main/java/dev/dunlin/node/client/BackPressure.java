@@ -89,6 +89,11 @@ public final class BackPressure {
         return round.blocked();
     }
 
+    /// See [MemoryQueue#takeLongestWait].
+    public MemoryQueue.Waited takeLongestWait() {
+        return queue.takeLongestWait();
+    }
+
     public void tick() {
         queue.forgetOld();
         queue.withBacklog().forEach(holder -> ConnectionRoom.of(holder).limitReading());

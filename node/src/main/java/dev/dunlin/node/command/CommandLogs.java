@@ -15,6 +15,7 @@ import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.observe.CommandLog;
 import dev.dunlin.node.observe.CommandLog.Kind;
 import dev.dunlin.node.observe.Observation;
+import dev.dunlin.node.observe.Stalls;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /// Decides which commands SLOWLOG and COMMANDLOG remember: those that took long, and those with a large request or reply.
+/// It also reports the commands that may be [Stalls].
 ///
 /// Thread: owned by the node's loop.
 final class CommandLogs {
@@ -39,6 +41,9 @@ final class CommandLogs {
     private long requestBytesMin = Long.MAX_VALUE;
     private long replyBytesMin = Long.MAX_VALUE;
 
+    /// A faster command is neither slow nor a stall, so it pays for one comparison.
+    private long notableNs = Stalls.STALL_NS;
+
     /// A command that has moved fewer bytes has neither a large request nor a large reply.
     private long movedBytesMin = Long.MAX_VALUE;
 
@@ -51,6 +56,7 @@ final class CommandLogs {
     void readSettings() {
         long slowUs = limit(Kind.SLOW, Directives.SLOWLOG_SLOWER_THAN, Directives.SLOWLOG_MAX_LEN);
         slowNs = TimeUnit.MICROSECONDS.toNanos(slowUs);
+        notableNs = Math.min(slowNs, Stalls.STALL_NS);
         requestBytesMin =
                 limit(
                         Kind.LARGE_REQUEST,
@@ -81,6 +87,16 @@ final class CommandLogs {
     }
 
     void addSlow(Client client, Command command, Args args, long spentNs, long unixMs) {
+        if (spentNs >= notableNs) {
+            addNotable(client, command, args, spentNs, unixMs);
+        }
+    }
+
+    private void addNotable(Client client, Command command, Args args, long spentNs, long unixMs) {
+        // A script answers for the commands that it calls.
+        if (spentNs >= Stalls.STALL_NS && !client.isScript()) {
+            observation.stalls().commandRan(command.name(), client.user(), spentNs);
+        }
         if (spentNs >= slowNs) {
             add(Kind.SLOW, client, command, args, TimeUnit.NANOSECONDS.toMicros(spentNs), unixMs);
         }

@@ -71,7 +71,7 @@ public final class CommandTable {
     }
 
     /// {@return the command that had this name, in lower case, before any was renamed}
-    @Nullable Command original(String name) {
+    public @Nullable Command original(String name) {
         return originals.get(name);
     }
 

@@ -17,6 +17,7 @@ final class CommitLatency {
     private long nanoseconds;
 
     private long longestNs;
+    private long longestEndNs;
 
     /// Both get every sample, in microseconds, so that they reach beyond a second. The older one is shown, and replaced by the newer one
     /// after each period.
@@ -30,7 +31,10 @@ final class CommitLatency {
             long tookNs = nowNs - sinceNs;
             samples++;
             nanoseconds += tookNs;
-            longestNs = Math.max(longestNs, tookNs);
+            if (tookNs > longestNs) {
+                longestNs = tookNs;
+                longestEndNs = nowNs;
+            }
             older.record(TimeUnit.NANOSECONDS.toMicros(tookNs), 1);
             newer.record(TimeUnit.NANOSECONDS.toMicros(tookNs), 1);
             offset = NONE;
@@ -59,6 +63,11 @@ final class CommitLatency {
         long longest = longestNs;
         longestNs = 0;
         return longest;
+    }
+
+    /// {@return when the sample of [#takeLongestNs] has ended}
+    long longestEndNs() {
+        return longestEndNs;
     }
 
     void tick(long steadyMs) {

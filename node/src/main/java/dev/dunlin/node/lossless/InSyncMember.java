@@ -4,6 +4,7 @@ package dev.dunlin.node.lossless;
 import dev.dunlin.base.HeapBudget;
 import dev.dunlin.base.Invariant;
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.NodeStall.Reason;
 import dev.dunlin.clusterbus.engine.CommitTracker;
 import dev.dunlin.clusterbus.engine.CommitTracker.Stall;
 import dev.dunlin.clusterbus.engine.DiskWatch;
@@ -17,6 +18,7 @@ import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.node.durability.CommitProgress;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.observe.DurabilityFacts;
+import dev.dunlin.node.observe.Stalls;
 import dev.dunlin.node.replication.InSyncPolicy;
 import dev.dunlin.node.replication.ReplicaIdentity;
 import dev.dunlin.node.replication.Replication;
@@ -70,6 +72,7 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
     private final Replication replication;
     private final ReplicationLog log;
     private final Incarnation incarnation;
+    private final Stalls stalls;
     private final Host host;
     private final CommitTracker tracker = new CommitTracker();
     private final CommitStallRules stall = new CommitStallRules();
@@ -95,11 +98,12 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
     private boolean dropsMessages;
 
     public InSyncMember(
-            NodeLoop loop, Replication replication, Incarnation incarnation, Host host) {
+            NodeLoop loop, Replication replication, Incarnation incarnation, Stalls stalls, Host host) {
         this.loop = loop;
         this.replication = replication;
         this.log = replication.log();
         this.incarnation = incarnation;
+        this.stalls = stalls;
         this.host = host;
         this.keys = host.uncommittedKeys();
     }
@@ -219,6 +223,11 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
         latency.tick(loop.steadyMs());
         longestCommitNs = latency.takeLongestNs();
         long tookMs = TimeUnit.NANOSECONDS.toMillis(longestCommitNs);
+        // A commit that no tick has seen waiting was delayed by the loop itself.
+        if (!slowCommits.waitsFor().isEmpty()) {
+            long endMs = loop.clock().at(latency.longestEndNs());
+            stalls.waited(Reason.ofCommit(slowCommits.waitsFor()), tookMs, endMs);
+        }
         String cause = slowCommits.tick(tookMs, waitsFor(), loop.steadyMs());
         if (!cause.isEmpty()) {
             LOG.warn("slow commit ms={} waited_for={}", tookMs, cause);

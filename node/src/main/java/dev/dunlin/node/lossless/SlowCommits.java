@@ -47,6 +47,11 @@ final class SlowCommits {
         return slowFor;
     }
 
+    /// {@return what commits waited for at the last tick; empty if none did}
+    String waitsFor() {
+        return waitsFor;
+    }
+
     DurabilityFacts.Waits facts() {
         Map<String, Long> recentMs = new HashMap<>();
         recent.forEach(slow -> recentMs.merge(slow.cause, slow.tookMs, Long::sum));

@@ -6,6 +6,7 @@ import static dev.dunlin.node.metrics.Metrics.by;
 import dev.dunlin.base.build.Build;
 import dev.dunlin.base.cluster.BackupStatus;
 import dev.dunlin.base.cluster.Info;
+import dev.dunlin.base.cluster.NodeStall.Cause;
 import dev.dunlin.base.feed.FeedStatus;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.clusterbus.model.ClusterView;
@@ -13,6 +14,7 @@ import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.node.metrics.Reading.Calls;
 import dev.dunlin.node.observe.DurabilityFacts;
 import dev.dunlin.node.observe.MemoryFacts;
+import dev.dunlin.node.observe.Stalls;
 import dev.dunlin.node.persistence.api.PersistenceFacts;
 import dev.dunlin.node.replication.LinkState;
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -58,6 +60,7 @@ final class NodeMetrics {
         clients(page, info);
         commands(page, node, info);
         UserMetrics.write(page, node.users());
+        stalls(page, info);
         keys(page, node.keyspace(), info);
         memory(page, node.memory());
         files(page, node.persistence(), node.appendOnly());
@@ -140,6 +143,14 @@ final class NodeMetrics {
         Reading.Durations durations = node.durations();
         page.histogram("dunlin_command_duration_seconds", durations.boundsSeconds(), durations.counts(), durations.sumSeconds(),
                 "How long commands ran, while latency-tracking is on.");
+    }
+
+    private static void stalls(Metrics page, InfoFields info) {
+        List<Cause> causes = List.of(Cause.values());
+        page.counters("dunlin_stalls_total", by("cause", causes, Cause::word, cause -> info.number(Stalls.countField(cause))),
+                "Times that clients waited for 100 ms or more, by cause: command, commit, sync, gc, frozen or memory.");
+        page.counters("dunlin_stall_seconds_total", by("cause", causes, Cause::word, cause -> info.number(Stalls.durationField(cause)) / 1e3),
+                "Time that these stalls took.");
     }
 
     private static void keys(Metrics page, List<Reading.Keys> inUse, InfoFields info) {

@@ -2,9 +2,9 @@
 package dev.dunlin.node.metrics;
 
 import dev.dunlin.base.HeapBudget;
+import dev.dunlin.node.observe.GarbageCollections;
 import dev.dunlin.node.observe.ProcessStats;
 import io.netty.buffer.PooledByteBufAllocator;
-import java.lang.management.ManagementFactory;
 
 /// The metrics of the process, which are the same for all of its nodes.
 ///
@@ -15,7 +15,6 @@ final class ProcessMetrics {
     // spotless:off
     static void write(Metrics page) {
         ProcessStats.CpuTime cpu = ProcessStats.processCpu();
-        long collectingMs = ManagementFactory.getGarbageCollectorMXBeans().stream().mapToLong(gc -> Math.max(0, gc.getCollectionTime())).sum();
         page.counter("redis_cpu_sys_seconds_total", cpu.system(), "System CPU time of the process.");
         page.counter("redis_cpu_user_seconds_total", cpu.user(), "User CPU time of the process.");
         page.gauge("process_open_fds", ProcessStats.fileDescriptorsOpen(), "Open file descriptors.");
@@ -24,7 +23,7 @@ final class ProcessMetrics {
         page.gauge("dunlin_heap_max_bytes", HeapBudget.maxBytes(), "The limit of the Java heap.");
         page.gauge("dunlin_buffer_pool_bytes", PooledByteBufAllocator.DEFAULT.metric().usedDirectMemory(),
                 "Memory that was taken from the system for buffers.");
-        page.counter("dunlin_gc_seconds_total", collectingMs / 1e3, "Time spent collecting garbage.");
+        page.counter("dunlin_gc_seconds_total", GarbageCollections.totalMs() / 1e3, "Time spent collecting garbage.");
     }
     // spotless:on
 }

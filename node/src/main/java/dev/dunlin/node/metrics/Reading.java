@@ -61,7 +61,7 @@ public record Reading(
         @Nullable Membership cluster,
         List<X509Certificate> certificates) {
     private static final Set<InfoSection> SECTIONS =
-            Set.of(InfoSection.SERVER, InfoSection.CLIENTS, InfoSection.STATS, InfoSection.CLUSTER);
+            Set.of(InfoSection.SERVER, InfoSection.CLIENTS, InfoSection.STATS, InfoSection.STALLS, InfoSection.CLUSTER);
 
     record Keys(int database, long keys, long expiring) {
         static List<Keys> of(Keyspace keyspace) {
@@ -183,7 +183,7 @@ public record Reading(
     /// Reads a node. On its loop.
     public static Reading of(CommandContext ctx, List<X509Certificate> certificates) {
         NodeServices node = ctx.services();
-        var report = new InfoReport(ctx, false);
+        var report = new InfoReport(ctx, false, false);
         List<Command> commands = report.usedCommands();
         ClusterMember member = node.cluster();
         return new Reading(

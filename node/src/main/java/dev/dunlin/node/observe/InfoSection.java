@@ -20,13 +20,14 @@ public enum InfoSection {
     COMMANDSTATS("Commandstats"),
     ERRORSTATS("Errorstats"),
     LATENCYSTATS("Latencystats"),
+    STALLS("Stalls"),
     CLUSTER("Cluster"),
     KEYSPACE("Keyspace"),
     KEYSIZES("Keysizes"),
     USERSTATS("Userstats"),
     DENIALS("Denials");
 
-    private static final Set<InfoSection> ON_DEMAND = Set.of(COMMANDSTATS, LATENCYSTATS);
+    private static final Set<InfoSection> ON_DEMAND = Set.of(COMMANDSTATS, LATENCYSTATS, STALLS);
 
     /// These name users, and people paste `INFO everything` into bug reports.
     private static final Set<InfoSection> ONLY_BY_NAME = Set.of(USERSTATS, DENIALS);

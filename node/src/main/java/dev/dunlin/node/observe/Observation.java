@@ -7,6 +7,7 @@ import java.util.EnumMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ public final class Observation {
     private final RateSampler sentToReplicas = new RateSampler();
     private final Map<CommandLog.Kind, CommandLog> logs = new EnumMap<>(CommandLog.Kind.class);
     private final LatencyMonitor latency = new LatencyMonitor();
+    private final Stalls stalls;
     private final LoopStats loop = new LoopStats(ProcessStats::threadBusyNs);
     private final SlotCounters slotCounters = new SlotCounters();
     private final Promotions promotions = new Promotions();
@@ -39,10 +41,12 @@ public final class Observation {
     private boolean warmingUp;
 
     /// @param transport how sockets are watched
-    /// @param startMs time of the loop's clock
-    public Observation(String transport, long startMs, RandomGenerator random, HeapAccount heap) {
+    /// @param steadyMs reads the loop's clock; any thread
+    public Observation(
+            String transport, LongSupplier steadyMs, RandomGenerator random, HeapAccount heap) {
         this.transport = transport;
-        this.startMs = startMs;
+        this.startMs = steadyMs.getAsLong();
+        this.stalls = new Stalls(steadyMs);
         byte[] id = new byte[RUN_ID_BYTES];
         random.nextBytes(id);
         this.runId = HexFormat.of().formatHex(id);
@@ -122,6 +126,10 @@ public final class Observation {
     /// {@return the events that kept the node from serving}
     public LatencyMonitor latency() {
         return latency;
+    }
+
+    public Stalls stalls() {
+        return stalls;
     }
 
     /// {@return how busy the node's loop is}

@@ -13,6 +13,7 @@ import dev.dunlin.node.persistence.aof.AofLog.Previous;
 import dev.dunlin.node.persistence.aof.Disk;
 import dev.dunlin.node.persistence.aof.FileKeeper;
 import dev.dunlin.node.persistence.aof.FsyncPolicy;
+import dev.dunlin.node.persistence.aof.LongestWaits;
 import dev.dunlin.node.persistence.aof.NewBase;
 import dev.dunlin.node.persistence.api.AppendOnly;
 import dev.dunlin.node.persistence.api.PersistenceFacts;
@@ -23,7 +24,6 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -600,7 +600,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
     // ---- What INFO tells ----
 
     /// See [AofLog#takeLongestWaits].
-    public void takeLongestWaits(ObjLongConsumer<String> each) {
+    public void takeLongestWaits(LongestWaits.Listener each) {
         if (log != null) {
             log.takeLongestWaits(each);
         }

@@ -26,6 +26,9 @@ public final class MemoryQueue {
         OTHER_INPUT
     }
 
+    /// @param durationMs 0 if no client has waited
+    public record Waited(long durationMs, long endMs) {}
+
     private final Meter meter;
     private final Runnable onChange;
     private final TreeMap<Long, QueuePlace> waiting = new TreeMap<>();
@@ -38,6 +41,8 @@ public final class MemoryQueue {
     private final ReplySizes sizes = new ReplySizes();
     private final MemoryStallRules stalls = new MemoryStallRules(overtakers);
     private long lastNumber;
+    private long longestWaitMs;
+    private long longestWaitEndMs;
 
     /// @param onChange asks for a call of [#serve] soon; it must not make that call itself
     public MemoryQueue(Meter meter, Runnable onChange) {
@@ -184,8 +189,19 @@ public final class MemoryQueue {
 
     void remove(QueuePlace place) {
         if (!waiting.isEmpty() && waiting.remove(place.ticket()) != null) {
+            if (meter.nowMs() - place.waitsSinceMs() > longestWaitMs) {
+                longestWaitEndMs = meter.nowMs();
+                longestWaitMs = longestWaitEndMs - place.waitsSinceMs();
+            }
             onChange.run();
         }
+    }
+
+    /// {@return the longest wait that has ended since the last call}
+    public Waited takeLongestWait() {
+        var longest = new Waited(longestWaitMs, longestWaitEndMs);
+        longestWaitMs = 0;
+        return longest;
     }
 
     void left(QueuePlace place) {

@@ -125,6 +125,7 @@ public final class Node implements AutoCloseable {
 
     private void run() throws IOException, NodesConfException {
         parts.incarnation.requireAppendOnly();
+        parts.observation.stalls().start("node-pauses-" + parts.server.port());
         // The bus considers a loop that does not run to be stalled, so the ticks must begin before
         // it starts.
 

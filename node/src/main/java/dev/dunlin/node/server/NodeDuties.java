@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.base.cluster.NodeStall.Cause;
+import dev.dunlin.base.cluster.NodeStall.Reason;
 import dev.dunlin.base.feed.FeedStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.node.client.IdleClients;
@@ -10,7 +12,10 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.feed.ChangeFeed;
 import dev.dunlin.node.health.Readiness;
 import dev.dunlin.node.loop.Duties;
+import dev.dunlin.node.observe.Stalls;
 import dev.dunlin.node.persistence.LeftoverDump;
+import dev.dunlin.node.pressure.MemoryQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -138,8 +143,18 @@ final class NodeDuties {
                         parts.observation
                                 .latency()
                                 .addIfSlow(event, spentNs, thresholdMs, parts.loop.unixMs());
-        parts.appendOnly.takeLongestWaits(note);
+        Stalls stalls = parts.observation.stalls();
+        parts.appendOnly.takeLongestWaits((event, tookNs, endNs) -> {
+            if (event != null) {
+                note.accept(event, tookNs);
+            }
+            long tookMs = TimeUnit.NANOSECONDS.toMillis(tookNs);
+            stalls.waited(Reason.of(Cause.SYNC), tookMs, parts.loop.clock().at(endNs));
+        });
         note.accept("commit", parts.inSync.takeLongestCommitNs());
+        MemoryQueue.Waited forMemory = parts.connections.pressure().takeLongestWait();
+        stalls.waited(Reason.of(Cause.MEMORY), forMemory.durationMs(), forMemory.endMs());
+        stalls.tick(parts.loop.steadyMs(), parts.loop.unixMs());
     }
 
     private void reportHealth() {

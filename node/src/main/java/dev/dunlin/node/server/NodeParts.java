@@ -212,7 +212,7 @@ final class NodeParts {
         undo.add(this::endThreads);
 
         clustered = settings.get(Directives.CLUSTER_ENABLED);
-        observation = new Observation(transport.label(), loop.steadyMs(), random, heap);
+        observation = new Observation(transport.label(), loop.clock()::nowMs, random, heap);
         var stateFiles = new StateFiles(background, this::offer);
         records = new NodeRecords(settings, stateFiles, observation.flushes(), wallClock::millis);
         auditLog = AuditLog.open(settings, wallClock);
@@ -327,7 +327,7 @@ final class NodeParts {
                         background,
                         random,
                         this::incarnationChanged);
-        inSync = new InSyncMember(loop, replication, incarnation, newInSyncHost());
+        inSync = new InSyncMember(loop, replication, incarnation, observation.stalls(), newInSyncHost());
         retries.add(inSync::advance);
         commitBatcher = new CommitBatcher(loop, replication, inSync, scheduler);
         libraryWriter = newLibraryWriter();
@@ -730,6 +730,7 @@ final class NodeParts {
     }
 
     void endThreads() {
+        observation.stalls().close();
         group.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
         background.shutdownNow();
     }

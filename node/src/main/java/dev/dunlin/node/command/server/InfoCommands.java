@@ -6,6 +6,7 @@ import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.STALE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.base.cluster.NodeStall;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
@@ -32,8 +33,16 @@ public final class InfoCommands {
         for (int i = 1; i < args.count(); i++) {
             names.add(args.text(i));
         }
-        String text =
-                new InfoReport(ctx, ctx.client().seesStandalone()).text(InfoSection.of(names));
-        reply.verbatim("txt", text.getBytes(UTF_8));
+        var report = new InfoReport(ctx, ctx.client().seesStandalone(), maySeeStalls(ctx, args));
+        reply.verbatim("txt", report.text(InfoSection.of(names)).getBytes(UTF_8));
+    }
+
+    /// SLOWLOG GET has no keys, so the arguments make no difference.
+    private static boolean maySeeStalls(CommandContext ctx, Args args) {
+        Command slowlog = ctx.services().commands().original("slowlog");
+        return slowlog != null
+                && slowlog.subcommands().stream()
+                        .filter(command -> command.name().equals(NodeStall.RIGHT))
+                        .anyMatch(command -> ctx.access().allows(ctx.client(), command, args));
     }
 }

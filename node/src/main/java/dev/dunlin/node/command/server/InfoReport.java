@@ -42,12 +42,15 @@ public final class InfoReport {
     private final CommandContext ctx;
     private final NodeServices services;
     private final boolean standalone;
+    private final boolean listsStalls;
 
     /// @param standalone whether to hide that the node is in a cluster
-    public InfoReport(CommandContext ctx, boolean standalone) {
+    /// @param listsStalls whether the reader may see each stall, and not only their counts
+    public InfoReport(CommandContext ctx, boolean standalone, boolean listsStalls) {
         this.ctx = ctx;
         this.services = ctx.services();
         this.standalone = standalone;
+        this.listsStalls = listsStalls;
     }
 
     /// {@return the text of these sections}
@@ -70,7 +73,7 @@ public final class InfoReport {
             case PERSISTENCE ->
                     PersistenceInfo.write(
                             text, persistence(), services.appendOnly().facts(ctx.steadyMs()));
-            case STATS -> StatsSection.write(text, ctx);
+            case STATS -> StatsSection.write(text, ctx, listsStalls);
             case REPLICATION -> text.lines(replication());
             case CPU -> cpu(text);
             case HOTKEYS -> hotKeys(text);
@@ -79,6 +82,7 @@ public final class InfoReport {
             case ERRORSTATS ->
                     services.stats().errors().forEach((prefix, n) -> error(text, prefix, n));
             case LATENCYSTATS -> usedCommands().forEach(command -> latency(text, command));
+            case STALLS -> services.observation().stalls().writeInfo(text, listsStalls);
             case CLUSTER -> ClusterSection.write(text, ctx, showsCluster);
             case KEYSPACE -> keyspace(text);
             case KEYSIZES -> ctx.keySizes().request().forEach(sizes -> sizes.writeInfo(text));

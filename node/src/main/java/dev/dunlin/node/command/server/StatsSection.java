@@ -14,7 +14,7 @@ import dev.dunlin.node.replication.ReplicationStats;
 final class StatsSection {
     private StatsSection() {}
 
-    static void write(InfoText text, CommandContext ctx) {
+    static void write(InfoText text, CommandContext ctx, boolean listsStalls) {
         NodeServices services = ctx.services();
         KeyspaceStats stats = services.stats();
         ReplicationStats replication = services.replication().stats();
@@ -56,6 +56,7 @@ final class StatsSection {
                 .field("reply_buffer_shrinks", 0)
                 .field("reply_buffer_expands", 0);
         observation.loop().writeInfo(text);
+        observation.stalls().writeStats(text, listsStalls);
         ctx.access().log().writeInfo(text);
         text.field("audit_records_dropped", services.auditLog().dropped())
                 .field("cross_slot_commands", stats.crossSlotCommands)

@@ -15,7 +15,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -386,8 +385,8 @@ public final class AofLog {
         return writer.progress().syncing();
     }
 
-    /// @param each gets the name of each kind of LATENCY event, and its longest duration in nanoseconds since the last call
-    public void takeLongestWaits(ObjLongConsumer<String> each) {
+    /// @param each gets the longest wait of each kind since the last call
+    public void takeLongestWaits(LongestWaits.Listener each) {
         writer.waits.take(each);
     }
 

@@ -403,7 +403,7 @@ final class AofWriter implements AutoCloseable {
                 syncGroup();
             } else if (isSyncDue()) {
                 tell(true);
-                appender.sync();
+                syncInBackground();
             } else if (awaitsSync()) {
                 appender.writeBackIfDue();
             }
@@ -444,6 +444,12 @@ final class AofWriter implements AutoCloseable {
             group.synced(bytes, handedBytes.get() - takenBytes, tookNs);
             waits.synced(tookNs);
         }
+    }
+
+    private void syncInBackground() throws IOException {
+        long startNs = System.nanoTime();
+        appender.sync();
+        waits.syncedInBackground(System.nanoTime() - startNs);
     }
 
     private boolean isSyncDue() {

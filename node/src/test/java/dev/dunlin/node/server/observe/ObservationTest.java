@@ -283,6 +283,7 @@ class ObservationTest {
                 List<String> ours = fields(ask(node, "INFO", section).substring(1));
                 ours.removeAll(LATER_FIELDS);
                 ours.removeIf(name -> name.matches("# Hotkeys|# Keysizes|db0_distrib_.*"));
+                ours.removeIf(name -> name.matches("# Stalls|stalls?_.*|total_stalls|gc_.*"));
                 assertThat(ours).as(section).isEqualTo(theirs);
             }
         }

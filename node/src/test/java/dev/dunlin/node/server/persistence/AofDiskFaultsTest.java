@@ -163,6 +163,10 @@ class AofDiskFaultsTest {
             assertThat(ask(node, "GET", "b")).isEqualTo("$1");
             disk.syncMayEnd.countDown();
             assertThat(writer.reply()).isEqualTo("+OK");
+            // A pause of the process in that time would take the blame.
+            Await.until(
+                    "the wait is a stall",
+                    () -> ask(node, "INFO", "stalls").matches("(?s).*cause=(sync|frozen|gc).*"));
         }
         assertKept("a", "b", "c");
     }

@@ -131,6 +131,7 @@ class MemoryBudgetTest {
         assertThat(each(readers, reader -> reader.reply().length())).containsOnly(1 + 30 * MIB);
         String calls = node.info("cmdstat_get").replaceAll("calls=(\\d+),usec.*", "$1");
         assertThat(Integer.parseInt(calls)).isLessThanOrEqualTo(3 * 12);
+        Await.until("the wait is a stall", () -> number("stalls_memory") > 0);
     }
 
     @Test
