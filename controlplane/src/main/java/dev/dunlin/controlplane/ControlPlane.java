@@ -34,6 +34,7 @@ import dev.dunlin.controlplane.nodeclient.Credentials;
 import dev.dunlin.controlplane.nodeclient.LettuceNodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.Round;
+import dev.dunlin.controlplane.nodeclient.StallReader;
 import dev.dunlin.controlplane.observe.ClusterMetrics;
 import dev.dunlin.controlplane.observe.ClusterPoller;
 import dev.dunlin.controlplane.observe.ControlPlanePages;
@@ -141,7 +142,8 @@ public final class ControlPlane implements AutoCloseable {
                                 Pacer.SYSTEM,
                                 Executors::newVirtualThreadPerTaskExecutor));
         var eventLog = new EventLog(dataDirectory);
-        var events = new EventRecorder(eventLog, System::currentTimeMillis);
+        var stalls = new StallReader(client, new Round(Executors::newVirtualThreadPerTaskExecutor));
+        var events = new EventRecorder(eventLog, System::currentTimeMillis, stalls::read);
         poller = new ClusterPoller(changes, runner, events);
         runner.onChange(workflow -> {
             events.workflowChanged(workflow);
@@ -170,7 +172,7 @@ public final class ControlPlane implements AutoCloseable {
                         configuration,
                         new MaintenanceService(changes, reconciler.isPresent()),
                         new LoadService(changes),
-                        new EventService(eventLog, poller::poll),
+                        new EventService(eventLog, poller::poll, () -> poller.last().snapshot()),
                         new FailoverService(changes),
                         new DurabilityService(changes),
                         new CheckService(changes, runner, client, eventLog),

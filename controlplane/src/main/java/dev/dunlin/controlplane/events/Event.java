@@ -37,7 +37,9 @@ public record Event(
         WRITES_DROPPED,
         BACKUP,
         /// A restore, an import or a merge.
-        LOAD
+        LOAD,
+        /// A node has kept clients waiting.
+        STALL
     }
 
     /// The detail that identifies a report of `clusterctl`, so that it is logged once.

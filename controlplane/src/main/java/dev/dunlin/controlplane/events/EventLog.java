@@ -1,43 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.events;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import dev.dunlin.base.file.DataFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.stream.Stream;
 
-/// The latest events, in memory and in two files with a line of JSON for each. When the newer file is full, it replaces the older one.
-///
-/// A failure to write is logged and does not stop the control plane, because no decision depends on this history.
+/// The latest events. Stalls can be frequent, so they have files of their own, and never push out a failover.
 ///
 /// Thread: any.
 public final class EventLog {
-    private static final Logger LOG = LoggerFactory.getLogger(EventLog.class);
     private static final int EVENTS_PER_FILE = 5000;
-    private static final ObjectMapper JSON =
-            JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
+    private static final Comparator<Event> BY_NUMBER = Comparator.comparingLong(Event::number);
 
-    private final Path newer;
-    private final Path older;
-    private final int eventsPerFile;
-    private final List<Event> events = new ArrayList<>();
-    private int inNewer;
-
-    /// Whether the newer file may end in the middle of a line.
-    private boolean unfinished;
+    private final EventFiles rare;
+    private final EventFiles stalls;
 
     /// Reads the files in `directory`, if there are any.
     public EventLog(Path directory) throws IOException {
@@ -45,61 +24,32 @@ public final class EventLog {
     }
 
     EventLog(Path directory, int eventsPerFile) throws IOException {
-        this.eventsPerFile = eventsPerFile;
-        newer = directory.resolve("events.jsonl");
-        older = directory.resolve("events.1.jsonl");
-        int _ = load(older);
-        inNewer = load(newer);
-    }
-
-    /// {@return how many events the file has}
-    private int load(Path file) throws IOException {
-        int before = events.size();
-        String text = Files.exists(file) ? new String(Files.readAllBytes(file), UTF_8) : "";
-        unfinished = !text.isEmpty() && !text.endsWith("\n");
-        for (String line : text.lines().filter(each -> !each.isBlank()).toList()) {
-            try {
-                events.add(JSON.readValue(line, Event.class));
-            } catch (JsonProcessingException e) {
-                LOG.warn(
-                        "damaged event skipped file={} reason=\"{}\"",
-                        file,
-                        e.getOriginalMessage());
-            }
-        }
-        return events.size() - before;
+        rare = new EventFiles(directory, "events", eventsPerFile);
+        stalls = new EventFiles(directory, "stalls", eventsPerFile);
     }
 
     synchronized void add(Event unnumbered) {
         var event =
                 new Event(
-                        events.isEmpty() ? 1 : events.getLast().number() + 1,
+                        lastNumber() + 1,
                         unnumbered.unixMs(),
                         unnumbered.kind(),
                         unnumbered.object(),
                         unnumbered.text(),
                         unnumbered.details());
-        try {
-            if (inNewer >= eventsPerFile) {
-                events.subList(0, events.size() - inNewer).clear();
-                inNewer = 0;
-                Files.move(newer, older, StandardCopyOption.ATOMIC_MOVE);
-            }
-            String line = (unfinished ? "\n" : "") + JSON.writeValueAsString(event) + "\n";
-            unfinished = true;
-            Files.write(DataFiles.prepare(newer), line.getBytes(UTF_8), StandardOpenOption.APPEND);
-            unfinished = false;
-        } catch (IOException e) {
-            LOG.error("event not stored file={} reason=\"{}\"", newer, e.toString());
-        }
-        events.add(event);
-        inNewer++;
+        (event.kind() == Event.Kind.STALL ? stalls : rare).add(event);
         notifyAll();
     }
 
-    /// {@return the latest `limit` events that match, oldest first}
+    /// {@return the latest `limit` events that match, oldest first} Stalls get more than half of the places only if no others need them.
     public synchronized List<Event> latest(Predicate<Event> wanted, int limit) {
-        return events.reversed().stream().filter(wanted).limit(limit).toList().reversed();
+        List<Event> others = rare.newestFirst().filter(wanted).limit(limit).toList();
+        int stallsMax = Math.max(limit / 2, limit - others.size());
+        return Stream.concat(others.stream(), stalls.newestFirst().filter(wanted).limit(stallsMax))
+                .sorted(BY_NUMBER.reversed())
+                .limit(limit)
+                .toList()
+                .reversed();
     }
 
     /// Waits until there are events with a number above `after`, or `millis` have passed. {@return these, oldest first}
@@ -110,14 +60,14 @@ public final class EventLog {
                 leftMs = (deadlineNs - System.nanoTime()) / 1_000_000) {
             wait(leftMs);
         }
-        return events.reversed().stream()
-                .takeWhile(event -> event.number() > after)
-                .toList()
-                .reversed();
+        return Stream.of(rare, stalls)
+                .flatMap(files -> files.newestFirst().takeWhile(event -> event.number() > after))
+                .sorted(BY_NUMBER)
+                .toList();
     }
 
     /// {@return the number of the latest event; 0 if there is none}
     public synchronized long lastNumber() {
-        return events.isEmpty() ? 0 : events.getLast().number();
+        return Math.max(rare.lastNumber(), stalls.lastNumber());
     }
 }

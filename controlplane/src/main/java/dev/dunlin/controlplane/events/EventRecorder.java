@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.events;
 
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.StallReader;
 import dev.dunlin.controlplane.workflow.journal.Order;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
 import dev.dunlin.controlplane.workflow.plan.Plan;
+import java.util.Collection;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /// Turns polls of the cluster, changes of workflows and callers' orders into events.
@@ -24,11 +28,22 @@ public final class EventRecorder {
     private final DroppedLogEvents droppedLogs;
     private final RestartLossEvents restartLosses;
     private final ReportedEvents reports;
+    private final StallEvents stalls;
 
     /// Whether a workflow has started or ended since the last poll.
     private final AtomicBoolean workflowChanged = new AtomicBoolean();
 
+    /// A recorder that asks no node for its stalls.
     public EventRecorder(EventLog log, LongSupplier unixMs) {
+        this(log, unixMs, _ -> Map.of());
+    }
+
+    /// @param stallReader see [StallReader#read]
+    public EventRecorder(
+            EventLog log,
+            LongSupplier unixMs,
+            Function<Collection<HostPort>, Map<HostPort, StallReader.Listing>> stallReader) {
+        stalls = new StallEvents(log, stallReader);
         this.log = log;
         this.unixMs = unixMs;
         this.flushes = new FlushEvents(log);
@@ -63,6 +78,8 @@ public final class EventRecorder {
         copies.next(snapshot).forEach(log::add);
         restartLosses.next(snapshot).forEach(log::add);
         outages.next(snapshot, unixMs.getAsLong()).ifPresent(log::add);
+        // Last, because it may have to ask nodes.
+        stalls.next(snapshot, unixMs.getAsLong()).forEach(log::add);
     }
 
     /// Records a poll that no node has answered.

@@ -3,16 +3,23 @@ package dev.dunlin.controlplane.grpc;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
+import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.controlplane.events.Event;
 import dev.dunlin.controlplane.events.EventLog;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.StallReader;
 import dev.dunlin.controlplane.v1.EventServiceGrpc;
 import dev.dunlin.controlplane.v1.ListEventsRequest;
 import dev.dunlin.controlplane.v1.ListEventsResponse;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import io.grpc.stub.StreamObserver;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// `EventService` of the API.
 public final class EventService extends EventServiceGrpc.EventServiceImplBase {
@@ -24,11 +31,14 @@ public final class EventService extends EventServiceGrpc.EventServiceImplBase {
 
     private final EventLog log;
     private final Runnable poll;
+    private final Supplier<@Nullable ClusterSnapshot> polled;
 
     /// @param poll looks for new events in the cluster, and returns when these are in the log
-    public EventService(EventLog log, Runnable poll) {
+    /// @param polled the result of the last poll; null if no node has answered
+    public EventService(EventLog log, Runnable poll, Supplier<@Nullable ClusterSnapshot> polled) {
         this.log = log;
         this.poll = poll;
+        this.polled = polled;
     }
 
     @Override
@@ -43,8 +53,21 @@ public final class EventService extends EventServiceGrpc.EventServiceImplBase {
                                     log.latest(wanted, limit(request)).stream()
                                             .map(EventService::message)
                                             .toList())
+                            .putAllStallsUnavailable(stallsUnavailable())
                             .build();
                 });
+    }
+
+    private Map<String, String> stallsUnavailable() {
+        var obstacles = new HashMap<String, String>();
+        ClusterSnapshot snapshot = polled.get();
+        if (snapshot != null) {
+            for (ClusterNode node : snapshot.topology().nodes()) {
+                StallReader.obstacle(snapshot.infoOf(node))
+                        .ifPresent(obstacle -> obstacles.put(node.name(), obstacle));
+            }
+        }
+        return obstacles;
     }
 
     @Override

@@ -14,6 +14,7 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.Holds;
+import dev.dunlin.controlplane.nodeclient.StallReader;
 import dev.dunlin.controlplane.production.Remark;
 import dev.dunlin.controlplane.v1.ClusterIdentity;
 import dev.dunlin.controlplane.v1.ClusterStatus;
@@ -171,6 +172,7 @@ final class ProtoMapper {
                     .setEvictedKeys(report.get().number("evicted_keys", 0))
                     .setDunlinVersion(report.get().info().getOrDefault("dunlin_version", ""))
                     .setWarmingUp(Info.isWarmingUp(report.get().info()))
+                    .setStallsUnavailable(StallReader.obstacle(report.get().info()).orElse(""))
                     .setDunlinCommit(report.get().info().getOrDefault("dunlin_commit", ""))
                     .setVersion(report.get().info().getOrDefault("redis_version", ""));
             if (!node.isPrimary()) {

@@ -257,6 +257,7 @@ public final class SupportBundle {
                             WRITES_DROPPED,
                             BACKUP,
                             LOAD,
+                            STALL,
                             CLUSTER_DOWN,
                             CLUSTER_UP,
                             WORKFLOW ->
