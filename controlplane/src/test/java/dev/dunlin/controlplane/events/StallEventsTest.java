@@ -163,7 +163,8 @@ class StallEventsTest {
         poll();
 
         assertThat(logged().getLast().text()).startsWith("was frozen for 900 ms");
-        assertThat(logged()).anyMatch(event -> event.text().contains("the longest of 60 such stalls"));
+        assertThat(logged())
+                .anyMatch(event -> event.text().contains("the longest of 60 such stalls"));
         assertThat(logged().stream().mapToLong(StallEventsTest::counted).sum()).isEqualTo(3601);
     }
 
@@ -172,7 +173,8 @@ class StallEventsTest {
     }
 
     @Test
-    void givenMoreDifferentStallsThanTheNodeKeeps_whenPolled_thenTheLongestAreLoggedAndAllCounted() {
+    void
+            givenMoreDifferentStallsThanTheNodeKeeps_whenPolled_thenTheLongestAreLoggedAndAllCounted() {
         for (int i = 0; i < 300; i++) {
             stall(i == 250 ? 900 : 110, Reason.ofCommand("eval", "user" + i));
         }

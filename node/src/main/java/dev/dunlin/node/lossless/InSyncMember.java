@@ -98,7 +98,11 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
     private boolean dropsMessages;
 
     public InSyncMember(
-            NodeLoop loop, Replication replication, Incarnation incarnation, Stalls stalls, Host host) {
+            NodeLoop loop,
+            Replication replication,
+            Incarnation incarnation,
+            Stalls stalls,
+            Host host) {
         this.loop = loop;
         this.replication = replication;
         this.log = replication.log();

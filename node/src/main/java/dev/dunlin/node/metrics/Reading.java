@@ -61,7 +61,12 @@ public record Reading(
         @Nullable Membership cluster,
         List<X509Certificate> certificates) {
     private static final Set<InfoSection> SECTIONS =
-            Set.of(InfoSection.SERVER, InfoSection.CLIENTS, InfoSection.STATS, InfoSection.STALLS, InfoSection.CLUSTER);
+            Set.of(
+                    InfoSection.SERVER,
+                    InfoSection.CLIENTS,
+                    InfoSection.STATS,
+                    InfoSection.STALLS,
+                    InfoSection.CLUSTER);
 
     record Keys(int database, long keys, long expiring) {
         static List<Keys> of(Keyspace keyspace) {

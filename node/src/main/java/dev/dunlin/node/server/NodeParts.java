@@ -327,7 +327,9 @@ final class NodeParts {
                         background,
                         random,
                         this::incarnationChanged);
-        inSync = new InSyncMember(loop, replication, incarnation, observation.stalls(), newInSyncHost());
+        inSync =
+                new InSyncMember(
+                        loop, replication, incarnation, observation.stalls(), newInSyncHost());
         retries.add(inSync::advance);
         commitBatcher = new CommitBatcher(loop, replication, inSync, scheduler);
         libraryWriter = newLibraryWriter();

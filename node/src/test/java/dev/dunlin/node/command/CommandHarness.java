@@ -91,7 +91,8 @@ public class CommandHarness implements AutoCloseable, NodeServices {
     private final Settings settings = new Settings();
     private final HeldSlots heldSlots = noHeldSlots(settings);
     private final AuditLog auditLog = AuditLog.off();
-    private final Observation observation = new Observation("none", () -> nowMs, new Random(1), heap);
+    private final Observation observation =
+            new Observation("none", () -> nowMs, new Random(1), heap);
     private final boolean cluster;
     private final List<Client> clients = new ArrayList<>();
     private final Queue<Runnable> afterBatch = new ArrayDeque<>();

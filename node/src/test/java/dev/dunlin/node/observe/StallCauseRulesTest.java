@@ -132,6 +132,8 @@ class StallCauseRulesTest {
             waited(SCRIPT, 1000L * i, 1000L * i + 100);
         }
 
-        assertThat(judge(Long.MAX_VALUE)).hasSize(StallCauseRules.WAITS_MAX).contains("command 900");
+        assertThat(judge(Long.MAX_VALUE))
+                .hasSize(StallCauseRules.WAITS_MAX)
+                .contains("command 900");
     }
 }

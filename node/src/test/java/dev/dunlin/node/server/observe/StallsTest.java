@@ -64,7 +64,8 @@ class StallsTest {
         assertThat(NodeStall.of(info(admin)))
                 .anySatisfy(stall -> {
                     assertThat(stall.reason().command()).isEqualTo("debug");
-                    assertThat(stall.startMs()).isBetween(beforeMs - 10, System.currentTimeMillis());
+                    assertThat(stall.startMs())
+                            .isBetween(beforeMs - 10, System.currentTimeMillis());
                 });
         assertThat(admin.call("INFO", "stalls")).doesNotContain("SLEEP", "0.1234");
         assertThat(admin.call("INFO")).doesNotContain("# Stalls");
