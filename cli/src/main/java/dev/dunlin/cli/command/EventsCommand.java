@@ -13,6 +13,7 @@ import dev.dunlin.cli.output.Words;
 import dev.dunlin.controlplane.v1.Event;
 import dev.dunlin.controlplane.v1.EventServiceGrpc;
 import dev.dunlin.controlplane.v1.ListEventsRequest;
+import dev.dunlin.controlplane.v1.ListEventsResponse;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,7 +31,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "events",
         description = {
-            "Show failovers, changes of membership, backups, restores, and who ordered what.",
+            "Show failovers, stalls, changes of membership, backups, restores, and who ordered what.",
             "The control plane records these, so this does not work with --seed."
         },
         footer = {
@@ -40,6 +41,7 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  clusterctl events",
             "  clusterctl events --kind failover --limit 10",
+            "  clusterctl events --kind stall       why a node was slow",
             "  clusterctl events --kind flush       who ran FLUSHALL, and when",
             "  clusterctl events --kind load        restores, imports and merges",
             "  clusterctl events --watch -o json    one document a line"
@@ -65,7 +67,7 @@ final class EventsCommand implements Callable<Integer> {
             paramLabel = "KIND",
             split = ",",
             description =
-                    "Only these: failover, node-joined, node-left, node-down, node-up, node-restarted, cluster-down, cluster-up, slots-moved, workflow, order, flush, set-aside, data-lost, loss-accepted, writes-dropped, backup, load.")
+                    "Only these: failover, node-joined, node-left, node-down, node-up, node-restarted, cluster-down, cluster-up, slots-moved, workflow, order, flush, set-aside, data-lost, loss-accepted, writes-dropped, backup, load, stall.")
     List<String> kinds = new ArrayList<>();
 
     @Mixin CommonOptions common = new CommonOptions();
@@ -94,8 +96,9 @@ final class EventsCommand implements Callable<Integer> {
             if (watch) {
                 watch(connection, request);
             } else {
+                ListEventsResponse response = connection.call(c -> c.events().list(request));
                 List<Event> events =
-                        connection.call(c -> c.events().list(request)).getEventsList().stream()
+                        response.getEventsList().stream()
                                 .sorted(Comparator.comparingLong(Event::getTimeMs))
                                 .toList();
                 session.print(
@@ -108,9 +111,28 @@ final class EventsCommand implements Callable<Integer> {
                         Document.list(
                                 "EventList",
                                 events.stream().map(EventsCommand::document).toList()));
+                if (kinds.isEmpty() || request.getKindsList().contains("STALL")) {
+                    noteUnavailable(response.getStallsUnavailableMap());
+                }
             }
         }
         return ExitCode.OK.status();
+    }
+
+    /// Without this, a list without stalls would seem to prove that there were none.
+    private void noteUnavailable(Map<String, String> reasons) {
+        var nodes = new TreeMap<String, List<String>>();
+        reasons.forEach(
+                (node, reason) -> nodes.computeIfAbsent(reason, _ -> new ArrayList<>()).add(node));
+        nodes.forEach((reason, those) ->
+                session.note(
+                        Words.printable(
+                                "stalls are unavailable for "
+                                        + (those.size() == 1
+                                                ? those.getFirst()
+                                                : those.size() + " nodes")
+                                        + ": "
+                                        + reason)));
     }
 
     private void watch(Connection connection, ListEventsRequest request) {
