@@ -8,6 +8,7 @@ import { measureCost } from './cost.js';
 import { incident } from './incident.js';
 import { thousandNodes } from './large.js';
 import { changeSetting, lookAround, loseProcesses, rebalance, viewOnly } from './live.js';
+import { stalls } from './stalls.js';
 import { Tab } from './tab.js';
 import { traffic } from './traffic.js';
 
@@ -44,6 +45,7 @@ try {
   await changeSetting(tab);
   await thousandNodes(await Tab.open(browser), cluster.url);
   await incident(await Tab.open(browser, values.pictures), cluster.url);
+  await stalls(await Tab.open(browser, values.pictures), cluster.url);
   if (values.cost) await measureCost(tab, cluster);
   await loseProcesses(tab, cluster);
   console.log('the console has passed');

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// A line chart of one metric, with marks for events.
+// A line chart of one metric, with marks for events and stalls.
 import { h } from './dom.js';
 import { toneOf } from './events.js';
 import { clock } from './format.js';
+import { longestFirst } from './stalls.js';
 
 const [WIDTH, HEIGHT, LEFT, TOP, BOTTOM] = [460, 112, 62, 8, 90];
 /** Samples that are further apart are not joined. */
@@ -34,7 +35,7 @@ function paths({ points }, x, y) {
 }
 
 /** @param {Api.Event[]} events newest first @param {(ms: number) => number} x */
-function marks(events, x) {
+function grouped(events, x) {
   /** @type {{at: number, events: Api.Event[]}[]} */
   const groups = [];
   for (const event of events.toReversed()) {
@@ -42,20 +43,36 @@ function marks(events, x) {
     if (last && at - last.at < MARK_WIDTH) last.events.push(event);
     else groups.push({ at, events: [event] });
   }
-  return groups.map(({ at, events: near }) =>
+  return groups;
+}
+
+/** @param {Api.Event[]} events */
+const tooltip = (events) =>
+  h(
+    'title',
+    {},
+    events
+      .slice(0, 10)
+      .map((event) => `${clock(event.timeMs)} ${event.object} ${event.text}`)
+      .join('\n'),
+  );
+
+/** @param {Api.Event[]} events newest first @param {(ms: number) => number} x */
+function marks(events, x) {
+  return grouped(events, x).map(({ at, events: near }) =>
     h(
       `g.mark.${MARK_TONES.find((tone) => near.some((event) => toneOf(event) === tone))}`,
       {},
-      h(
-        'title',
-        {},
-        near
-          .slice(0, 10)
-          .map((event) => `${clock(event.timeMs)} ${event.object} ${event.text}`)
-          .join('\n'),
-      ),
+      tooltip(near),
       h('path', { d: `M${at.toFixed(1)} ${BOTTOM}V${TOP}l-4 -7h8l-4 7` }),
     ),
+  );
+}
+
+/** A stall is far above the axis, so it gets a sign on the time line. @param {Api.Event[]} stalls newest first @param {(ms: number) => number} x */
+function stallMarks(stalls, x) {
+  return grouped(stalls, x).map(({ at, events: near }) =>
+    h('g.stall', {}, tooltip(longestFirst(near)), h('path', { d: `M${at.toFixed(1)} ${BOTTOM - 6}l5 6l-5 6l-5 -6z` })),
   );
 }
 
@@ -63,14 +80,15 @@ function marks(events, x) {
  * @param {object} chart
  * @param {string} chart.title
  * @param {Series[]} chart.series
- * @param {Api.Event[]} chart.events newest first
+ * @param {Api.Event[]} chart.events of the period, newest first
+ * @param {Api.Event[]} chart.stalls the same
  * @param {number} chart.startMs
  * @param {number} chart.endMs
  * @param {(value: number) => string} chart.format
  * @param {number} [chart.base] of the units
  * @param {number} [chart.max] of the axis, if the metric has one
  */
-export function chart({ title, series, events, startMs, endMs, format, base = 1000, max }) {
+export function chart({ title, series, events, stalls, startMs, endMs, format, base = 1000, max }) {
   const peak = series.flatMap((one) => one.points).reduce((most, { value }) => (value > most ? value : most), 0);
   const top = max ?? ceiling(Math.max(1, peak), base);
   /** @param {number} ms */
@@ -96,9 +114,7 @@ export function chart({ title, series, events, startMs, endMs, format, base = 10
         h('path.line', { d: line }),
       );
     }),
-    marks(
-      events.filter((event) => startMs <= Number(event.timeMs) && Number(event.timeMs) <= endMs),
-      x,
-    ),
+    marks(events, x),
+    stallMarks(stalls, x),
   );
 }

@@ -2,7 +2,9 @@
 // Follows the control plane's events, for the timeline, the charts and the page of a node.
 import { stream } from './api.js';
 import { h } from './dom.js';
+import { detailsOf } from './event-details.js';
 import { date, words } from './format.js';
+import { dropOldest } from './stalls.js';
 import { poll, redraw, whileVisible } from './state.js';
 import { badge, facts, muted } from './widgets.js';
 
@@ -18,6 +20,7 @@ const TONES = {
   DATA_LOST: 'bad',
   LOSS_ACCEPTED: 'bad',
   WRITES_DROPPED: 'warn',
+  STALL: 'warn',
   CLUSTER_DOWN: 'bad',
   CLUSTER_UP: 'good',
 };
@@ -38,7 +41,7 @@ export function followEvents(signal) {
     const visible = whileVisible(signal);
     await stream('EventService/Watch', { limit: EVENTS_MAX, after: events.at(-1)?.number }, visible, (event) => {
       watch.error = undefined;
-      if (events.push(event) > EVENTS_MAX) events.shift();
+      if (events.push(event) > EVENTS_MAX) dropOldest(events);
       redraw();
     }).catch((error) => {
       if (!visible.aborted) throw error;
@@ -50,7 +53,7 @@ export function followEvents(signal) {
 /** @param {Api.Event} event */
 export function eventRow(event) {
   const { number, timeMs, kind, object, text, details } = event;
-  const pairs = Object.entries(details);
+  const pairs = detailsOf(event);
   return h(
     'li',
     { id: `event-${number}` },
@@ -60,8 +63,7 @@ export function eventRow(event) {
       'div',
       {},
       h('p', {}, h('strong', {}, object), ' ', text),
-      ['FAILOVER', 'LOAD'].includes(kind) &&
-        h('details', {}, h('summary', {}, 'Details'), facts(pairs.map(([name, value]) => [words(name), value]))),
+      pairs.length > 0 && h('details', {}, h('summary', {}, 'Details'), facts(pairs)),
     ),
   );
 }

@@ -5,6 +5,7 @@ import { address, answers, owningShards, withOneCopy } from './cluster.js';
 import { h } from './dom.js';
 import { bytes, count, duration, percent, ranges, rate, whole } from './format.js';
 import { OWNER_COLOURS } from './slot-map.js';
+import { isStall, longestStall, unavailableStalls } from './stalls.js';
 import { state } from './state.js';
 import { badge, card, choice, muted } from './widgets.js';
 
@@ -16,6 +17,7 @@ import { badge, card, choice, muted } from './widgets.js';
  * @property {(value: number) => string} format
  * @property {number} [base]
  * @property {number} [max]
+ * @property {boolean} [showsStalls]
  */
 
 /** @param {Shard[]} shards */
@@ -33,7 +35,7 @@ function metricsOf(shards) {
   return [
     { title: 'Throughput', note: 'commands per second', of: (sample) => sample.commandsPerSecond, format: whole },
     { title: 'Errors', note: 'per second, with redirects', of: (sample) => sample.errorsPerSecond, format: rate },
-    { title: 'Latency', note: 'p99 of the time in the node', of: (sample) => sample.p99Microseconds, format: duration },
+    { title: 'Latency', note: 'p99 of the time in the node', of: (sample) => sample.p99Microseconds, format: duration, showsStalls: true },
     { title: 'Clients', note: 'connections to primaries', of: (sample) => sample.clients, format: whole },
     { title: 'Memory', note: `of primaries; ${memoryLimit(shards)}`, of: (sample) => sample.usedMemoryBytes, format: bytes, base: 1024 },
     { title: 'Evictions', note: 'keys per second', of: (sample) => sample.evictionsPerSecond, format: rate },
@@ -80,6 +82,10 @@ export function metrics() {
         : [{ name: 'Total', style: '', parts: total }];
     const endMs = Math.max(state.statusMs, Number(samples.at(-1)?.timeMs ?? 0));
     const startMs = Math.min(Number(samples[0]?.timeMs ?? endMs), endMs - 10_000);
+    const inPeriod = events.filter((event) => startMs <= Number(event.timeMs) && Number(event.timeMs) <= endMs);
+    const nodes = only?.nodes ?? status.nodes;
+    const stalls = inPeriod.filter((event) => isStall(event) && (!only || nodes.some((node) => node.id === event.details.id)));
+    const others = inPeriod.filter((event) => !isStall(event));
     const latest = state.link === 'live' ? total.at(-1) : undefined;
     const last = samples.at(-1);
     const partial = state.link === 'live' && !only && last?.unknownShards && last.unknownShards < shards.length ? last : undefined;
@@ -117,7 +123,7 @@ export function metrics() {
         'p.legend',
         {},
         shown.length > 1 && shown.map(({ name, style }) => h('span', {}, h(`span.stroke${style}`), name)),
-        muted('▼ Event; point at it to read it'),
+        muted('▼ Event, ◆ stall; point at it to read it'),
       ),
       h(
         'div.columns',
@@ -133,7 +139,8 @@ export function metrics() {
             metric.title,
             known && muted(`${figure(metric, partial)} in ${known}`),
             h('p.figure', {}, h('strong', {}, figure(metric, latest)), muted(metric.note)),
-            chart({ ...metric, series, events, startMs, endMs }),
+            chart({ ...metric, series, events: others, stalls: metric.showsStalls ? stalls : [], startMs, endMs }),
+            metric.showsStalls && [longestStall(stalls), unavailableStalls(nodes)],
           );
         }),
       ),

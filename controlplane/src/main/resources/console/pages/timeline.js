@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Outages, failovers, changes, backups and loads, newest first.
+// Outages, failovers, stalls, changes, backups and loads, newest first.
 import { h } from '../dom.js';
 import { eventRow, followEvents } from '../events.js';
+import { unavailableStalls } from '../stalls.js';
 import { card, choice, commandLine, empty, failure, pager } from '../widgets.js';
 
 /** @type {PageSetup} */
@@ -9,7 +10,7 @@ export function timeline({ signal }) {
   const { watch, newestFirst } = followEvents(signal);
   const paged = pager(40);
   let kinds = '';
-  return () => {
+  return (status) => {
     const shown = newestFirst().filter((event) => new RegExp(kinds).test(event.kind));
     return card(
       'Events',
@@ -23,6 +24,7 @@ export function timeline({ signal }) {
             ['', 'All'],
             ['CLUSTER_', 'Outages'],
             ['FAILOVER|WRITES_DROPPED', 'Failovers'],
+            ['STALL', 'Stalls'],
             ['NODE_', 'Nodes'],
             ['WORKFLOW|ORDER|SLOTS', 'Changes'],
             ['BACKUP|LOAD|FLUSH|SET_ASIDE|DATA_LOST|LOSS_', 'Data'],
@@ -32,6 +34,7 @@ export function timeline({ signal }) {
         ),
       ),
       failure(watch.error),
+      new RegExp(kinds).test('STALL') && unavailableStalls(status.nodes),
       shown.length === 0 ? empty('No events.') : paged(shown, (part) => h('ul.rows.events', {}, part.map(eventRow))),
     );
   };
