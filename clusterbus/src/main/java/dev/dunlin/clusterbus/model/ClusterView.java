@@ -2,6 +2,7 @@
 package dev.dunlin.clusterbus.model;
 
 import dev.dunlin.base.Invariant;
+import dev.dunlin.base.cluster.BusHistory;
 import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.RoleRecord;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// @param inSync the state of lossless mode in this node's shard
 /// @param identity null until the cluster has an id, and in a blank node
 /// @param role that of the cluster in a pair of clusters
+/// @param history the failures and outages that this node has seen
 public record ClusterView(
         long asOfMs,
         NodeId myself,
@@ -44,7 +46,8 @@ public record ClusterView(
         MessageCounts messages,
         InSyncView inSync,
         @Nullable ClusterIdentity identity,
-        RoleRecord role) {
+        RoleRecord role,
+        BusHistory history) {
     /// {@return this node}
     public NodeView me() {
         NodeView me = nodes.get(myself);

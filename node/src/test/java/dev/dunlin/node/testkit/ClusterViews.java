@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.testkit;
 
+import dev.dunlin.base.cluster.BusHistory;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.RoleRecord;
@@ -72,6 +73,7 @@ public final class ClusterViews {
                 MessageCounts.ZERO,
                 InSyncView.ASYNC,
                 null,
-                RoleRecord.NONE);
+                RoleRecord.NONE,
+                BusHistory.NONE);
     }
 }

@@ -22,6 +22,7 @@ import dev.dunlin.clusterbus.engine.links.Links;
 import dev.dunlin.clusterbus.engine.links.Publisher;
 import dev.dunlin.clusterbus.engine.liveness.DiskReports;
 import dev.dunlin.clusterbus.engine.liveness.FailureDetection;
+import dev.dunlin.clusterbus.engine.liveness.HistoryRecorder;
 import dev.dunlin.clusterbus.engine.liveness.LeaseGrants;
 import dev.dunlin.clusterbus.engine.liveness.WriteLease;
 import dev.dunlin.clusterbus.engine.lossless.LosslessMode;
@@ -68,6 +69,7 @@ public final class ClusterEngine {
 
     private final ViewGate gate;
     private final DiskReports diskReports;
+    private final HistoryRecorder history;
 
     private final FailoverElection election;
     private final ManualFailover manualFailover;
@@ -159,7 +161,8 @@ public final class ClusterEngine {
                         election,
                         manualFailover,
                         lossless.exchange);
-        views = new ViewBuilder(core, this.state, lease, manualFailover, lossless);
+        history = new HistoryRecorder(core, this.state);
+        views = new ViewBuilder(core, this.state, lease, manualFailover, lossless, history);
         gate = new ViewGate(core.outbox.saves);
         diskReports = new DiskReports(core, heartbeats);
         core.myself().set(NodeFlags.LIGHT_PUBLISH);
@@ -245,6 +248,7 @@ public final class ClusterEngine {
             losses.tick();
             lookups.tick();
             failures.tick();
+            history.tick();
             manualFailover.tick();
             replicaMigration.tick();
             imports.tick();

@@ -4,6 +4,7 @@ package dev.dunlin.clusterbus.engine.machine;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.RoleRecord;
 import dev.dunlin.clusterbus.engine.failover.ManualFailover;
+import dev.dunlin.clusterbus.engine.liveness.HistoryRecorder;
 import dev.dunlin.clusterbus.engine.liveness.WriteLease;
 import dev.dunlin.clusterbus.engine.lossless.LosslessMode;
 import dev.dunlin.clusterbus.engine.state.ClusterState;
@@ -27,6 +28,7 @@ final class ViewBuilder {
     private final WriteLease lease;
     private final ManualFailover manualFailover;
     private final LosslessMode lossless;
+    private final HistoryRecorder recorder;
     private SortedMap<NodeId, NodeView> nodes = Collections.emptySortedMap();
     private long timesAtMs;
 
@@ -35,12 +37,14 @@ final class ViewBuilder {
             ClusterState state,
             WriteLease lease,
             ManualFailover manualFailover,
-            LosslessMode lossless) {
+            LosslessMode lossless,
+            HistoryRecorder recorder) {
         this.core = core;
         this.state = state;
         this.lease = lease;
         this.manualFailover = manualFailover;
         this.lossless = lossless;
+        this.recorder = recorder;
     }
 
     /// {@return whether times and offsets are due for a refresh}
@@ -83,7 +87,8 @@ final class ViewBuilder {
                 core.outbox.counts(),
                 lossless.view(),
                 core.identity == null ? null : core.identity.identity(),
-                core.identity == null ? RoleRecord.NONE : core.identity.role());
+                core.identity == null ? RoleRecord.NONE : core.identity.role(),
+                recorder.history());
     }
 
     /// {@return whether `views` has the same nodes as the table, so that all views could be replaced}

@@ -89,6 +89,7 @@ final class ViewGate {
                 next.messages(),
                 safe,
                 own.identity(),
-                own.role());
+                own.role(),
+                next.history());
     }
 }

@@ -12,6 +12,9 @@ public final class PeerPings {
     /// When its last message of any kind arrived.
     public long dataReceivedMs;
 
+    /// The same, but not moved when this node forgives the silence of its own freeze.
+    public long lastMessageMs;
+
     /// When we last sent it a PING.
     public long lastPingMs;
 
@@ -30,6 +33,7 @@ public final class PeerPings {
 
     /// A message of any kind has arrived.
     public void heard(long nowMs) {
+        lastMessageMs = nowMs;
         dataReceivedMs = nowMs;
     }
 
@@ -37,7 +41,7 @@ public final class PeerPings {
     public void answered(long nowMs) {
         answeredMs = nowMs;
         pongReceivedMs = nowMs;
-        dataReceivedMs = nowMs;
+        heard(nowMs);
         pingSentMs = 0;
     }
 

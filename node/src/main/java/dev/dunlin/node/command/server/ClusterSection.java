@@ -60,6 +60,8 @@ public final class ClusterSection {
                 .fields(feed.fields())
                 .fields(services.storedConfiguration().directiveSources())
                 .fields(services.observation().promotions().fields(ctx.steadyMs()))
+                .field("started_ms_ago", ctx.steadyMs() - services.observation().startMs())
+                .fields(member == null ? Map.of() : member.view().history().fields(ctx.steadyMs()))
                 .fields(services.observation().flushes().fields())
                 .fields(services.network().infoFields())
                 .fields(member == null ? Map.of() : services.inSync().facts().fields());
