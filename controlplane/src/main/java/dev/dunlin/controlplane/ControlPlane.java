@@ -32,7 +32,6 @@ import dev.dunlin.controlplane.grpc.WorkflowService;
 import dev.dunlin.controlplane.nodeclient.ClusterReader;
 import dev.dunlin.controlplane.nodeclient.Credentials;
 import dev.dunlin.controlplane.nodeclient.LettuceNodeClient;
-import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.Round;
 import dev.dunlin.controlplane.nodeclient.StallReader;
 import dev.dunlin.controlplane.observe.ClusterMetrics;
@@ -79,7 +78,7 @@ public final class ControlPlane implements AutoCloseable {
     /// Far more than any request needs.
     private static final int MESSAGE_BYTES_MAX = 4 * 1024 * 1024;
 
-    private final NodeClient client;
+    private final LettuceNodeClient client;
     private final WorkflowStore store;
     private final WorkflowRunner runner;
     private final HealthStatusManager health = new HealthStatusManager();
@@ -145,6 +144,7 @@ public final class ControlPlane implements AutoCloseable {
         var stalls = new StallReader(client, new Round(Executors::newVirtualThreadPerTaskExecutor));
         var events = new EventRecorder(eventLog, System::currentTimeMillis, stalls::read);
         poller = new ClusterPoller(changes, runner, events);
+        client.onConnectionLost(poller::connectionLost);
         runner.onChange(workflow -> {
             events.workflowChanged(workflow);
             if (workflow.state().ended()) {

@@ -8,6 +8,7 @@ import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.events.EventRecorder;
 import dev.dunlin.controlplane.health.HealthChecks;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.v1.ChangeResponse;
 import dev.dunlin.controlplane.v1.ClusterIdentity;
@@ -122,11 +123,10 @@ public final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplB
 
     @Override
     public void getStatus(GetStatusRequest request, StreamObserver<ClusterStatus> observer) {
-        Replies.unary(observer, this::status);
+        Replies.unary(observer, () -> status(changes.snapshot()));
     }
 
-    private ClusterStatus status() throws Refused {
-        ClusterSnapshot snapshot = changes.snapshot();
+    private ClusterStatus status(ClusterSnapshot snapshot) {
         var running = runner.running();
         return ProtoMapper.status(
                 snapshot,
@@ -146,7 +146,16 @@ public final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplB
         stream.run(() -> {
             ClusterStatus sent = ClusterStatus.getDefaultInstance();
             while (stream.awaitReady()) {
-                ClusterStatus now = status();
+                ClusterStatus now;
+                try {
+                    now = status(changes.promptSnapshot());
+                } catch (Refused e) {
+                    // A slow node must not end the watch, even if it is the only one.
+                    if (!NodeException.isLate(e)) {
+                        throw e;
+                    }
+                    now = sent;
+                }
                 if (!now.equals(sent)) {
                     stream.send(now);
                     sent = now;

@@ -4,6 +4,7 @@ package dev.dunlin.controlplane.grpc;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.controlplane.load.LatencyReader;
 import dev.dunlin.controlplane.load.TrafficMeter;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
@@ -28,7 +29,7 @@ import java.util.function.Supplier;
 final class ConsoleFeed {
     private static final long SAMPLE_NS = TimeUnit.SECONDS.toNanos(4);
     private static final long POLL_MS = 2500;
-    private static final long POLL_DURING_WORKFLOW_MS = 500;
+    private static final long POLL_DURING_CHANGE_MS = 500;
 
     /// Each node's reply lists all nodes. From 250 nodes on, the poller's own five seconds are shorter.
     private static final long POLL_MS_PER_NODE = 20;
@@ -113,10 +114,14 @@ final class ConsoleFeed {
     /// Polls now, unless the latest poll is recent or another console is polling.
     void refresh() {
         ClusterStatus status = latest.getStatus();
-        boolean changing = status.getRunningCount() > 0 || !runner.running().isEmpty();
+        boolean changing =
+                status.getRunningCount() > 0
+                        || !runner.running().isEmpty()
+                        // A failover may end the outage at any moment.
+                        || (status.getNodesCount() > 1 && status.getSlotsOk() < Slot.COUNT);
         long intervalMs =
                 Math.max(
-                        changing ? POLL_DURING_WORKFLOW_MS : POLL_MS,
+                        changing ? POLL_DURING_CHANGE_MS : POLL_MS,
                         POLL_MS_PER_NODE * status.getNodesCount());
         if (polling.tryLock()) {
             try {

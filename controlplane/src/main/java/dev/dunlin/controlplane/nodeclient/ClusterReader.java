@@ -41,22 +41,31 @@ public final class ClusterReader {
 
     private final NodeClient client;
     private final Round round;
+    private final Asking asking;
     private final Set<NodeId> unasked;
 
     /// `threads` provides the threads for each round of requests.
     public ClusterReader(NodeClient client, Supplier<ExecutorService> threads) {
-        this(client, new Round(threads), Set.of());
+        this(client, new Round(threads), new Asking.UntilTimeout(new Round(threads)), Set.of());
     }
 
-    private ClusterReader(NodeClient client, Round round, Set<NodeId> unasked) {
+    private ClusterReader(NodeClient client, Round round, Asking asking, Set<NodeId> unasked) {
         this.client = client;
         this.round = round;
+        this.asking = asking;
         this.unasked = unasked;
     }
 
     /// {@return a reader that does not ask these members, because they were declared lost} A frozen one would delay each read by a timeout.
     public ClusterReader without(Set<NodeId> lost) {
-        return new ClusterReader(client, round, Set.copyOf(lost));
+        return new ClusterReader(client, round, asking, Set.copyOf(lost));
+    }
+
+    /// {@return a reader that does not wait for hung nodes} Keep it, because it learns which these are.
+    ///
+    /// It may report a slow node as silent, so its snapshots are for showing the cluster, not for changing it.
+    public ClusterReader prompt() {
+        return new ClusterReader(client, round, new PromptAsking(round), unasked);
     }
 
     /// {@return the cluster of the node that `search` picks; all its members are asked}
@@ -84,10 +93,9 @@ public final class ClusterReader {
         @Override
         public Optional<ServerView> ask(HostPort address) {
             try {
-                return Optional.of(viewBehind(address));
+                return Optional.of(asking.ask(address, ClusterReader.this::viewBehind));
             } catch (NodeException e) {
-                // An authentication error is more useful to report than a node that is down.
-                failure = failure != null && failure.reason() == Reason.DENIED ? failure : e;
+                failure = failure != null && weight(failure) > weight(e) ? failure : e;
                 return Optional.empty();
             }
         }
@@ -126,6 +134,11 @@ public final class ClusterReader {
                     "it belongs to another cluster now"
                             + other.identity().map(identity -> ", " + identity.label()).orElse(""));
         }
+    }
+
+    /// An authentication error is more useful to report than a node that is down, and so is a node that may still answer.
+    private static int weight(NodeException failure) {
+        return failure.reason() == Reason.DENIED ? 2 : failure.reason() == Reason.LATE ? 1 : 0;
     }
 
     private ServerView viewBehind(HostPort address) throws NodeException {
@@ -195,22 +208,19 @@ public final class ClusterReader {
         if (found.isEmpty()) {
             return snapshot;
         }
-        Map<HostPort, Boolean> empty = round.ask(new TreeSet<>(found.values()), this::isEmpty);
+        // If it does not answer, the member is reported as unreachable either way.
+        Map<HostPort, Boolean> empty =
+                asking.ask(new TreeSet<>(found.values()), this::isEmpty, _ -> false);
         found.values().removeIf(address -> !empty.getOrDefault(address, false));
         return new ClusterSnapshot(
                 snapshot.topology(), snapshot.reports(), snapshot.lastPlaces(), found);
     }
 
-    private boolean isEmpty(HostPort address) {
-        try {
-            List<ClusterNode> view = client.clusterNodes(address);
-            return view.size() == 1
-                    && view.getFirst().slots().isEmpty()
-                    && Info.keys(client.info(address)) == 0;
-        } catch (NodeException _) {
-            // The member is reported as unreachable either way.
-            return false;
-        }
+    private boolean isEmpty(HostPort address) throws NodeException {
+        List<ClusterNode> view = client.clusterNodes(address);
+        return view.size() == 1
+                && view.getFirst().slots().isEmpty()
+                && Info.keys(client.info(address)) == 0;
     }
 
     /// {@return what answers at these addresses, which are those of lost nodes}
@@ -260,51 +270,45 @@ public final class ClusterReader {
                 members.computeIfAbsent(address, _ -> new HashSet<>()).add(node.id());
             }
         }
-        return round.ask(
+        return asking.ask(
                 members.keySet(),
-                address -> report(address, members.getOrDefault(address, Set.of())));
+                address -> report(address, members.getOrDefault(address, Set.of())),
+                Report.Silent::new);
     }
 
     /// A node that lost its volume comes back at its old address with another id, and knows nothing
     /// about the cluster. Then the member that we expected there counts as unreachable.
-    private Report report(HostPort address, Set<NodeId> expected) {
+    private Report report(HostPort address, Set<NodeId> expected) throws NodeException {
         if (unasked.containsAll(expected)) {
             return new Report.Silent(new NodeException(address, Reason.UNREACHABLE, DECLARED_LOST));
         }
-        try {
-            var view = new ArrayList<ClusterNode>();
-            for (ClusterNode node : client.clusterNodes(address)) {
-                // Until a node has met another one, it does not know its own address.
-                view.add(
-                        node.flags().isMyself() && node.address() == null
-                                ? at(node, address)
-                                : node);
-            }
-            boolean another =
-                    view.stream()
-                            .anyMatch(node ->
-                                    node.flags().isMyself() && !expected.contains(node.id()));
-            if (another && view.size() == 1) {
-                return new Report.Silent(new NodeException(address, Reason.UNREACHABLE, REPLACED));
-            }
-            Map<String, String> info = client.info(address);
-            Map<String, String> clusterInfo = client.clusterInfo(address);
-            if (ServerView.isDeclaredLost(clusterInfo)) {
-                return new Report.Silent(
-                        new NodeException(address, Reason.UNREACHABLE, DECLARED_LOST));
-            }
-            List<String> unreadable = UnreadableFields.of(info);
-            return new Report.Answered(
-                    view,
-                    UnreadableFields.without(info, unreadable),
-                    clusterInfo,
-                    Voting.hasFewShards(view)
-                            ? new ConfigurationCommands(client).votersAndPorts(address, info)
-                            : Map.of(),
-                    unreadable);
-        } catch (NodeException e) {
-            return new Report.Silent(e);
+        var view = new ArrayList<ClusterNode>();
+        for (ClusterNode node : client.clusterNodes(address)) {
+            // Until a node has met another one, it does not know its own address.
+            view.add(node.flags().isMyself() && node.address() == null ? at(node, address) : node);
         }
+        boolean another =
+                view.stream()
+                        .anyMatch(node -> node.flags().isMyself() && !expected.contains(node.id()));
+        if (another && view.size() == 1) {
+            return new Report.Silent(new NodeException(address, Reason.UNREACHABLE, REPLACED));
+        }
+        Map<String, String> info = client.info(address);
+        long receivedMs = asking.unixMs();
+        Map<String, String> clusterInfo = client.clusterInfo(address);
+        if (ServerView.isDeclaredLost(clusterInfo)) {
+            return new Report.Silent(new NodeException(address, Reason.UNREACHABLE, DECLARED_LOST));
+        }
+        List<String> unreadable = UnreadableFields.of(info);
+        return new Report.Answered(
+                view,
+                UnreadableFields.without(info, unreadable),
+                clusterInfo,
+                Voting.hasFewShards(view)
+                        ? new ConfigurationCommands(client).votersAndPorts(address, info)
+                        : Map.of(),
+                unreadable,
+                receivedMs);
     }
 
     private static ClusterNode at(ClusterNode node, HostPort address) {

@@ -57,13 +57,25 @@ public record ClusterSnapshot(
         /// @param clusterInfo its `CLUSTER INFO`
         /// @param settings see [ConfigurationCommands#votersAndPorts]; empty in a cluster with three or more shards
         /// @param unreadable the fields that are left out of `info`, because their values cannot be parsed
+        /// @param receivedMs when `info` arrived, by the control plane's clock; 0 if that is not known
         record Answered(
                 List<ClusterNode> view,
                 Map<String, String> info,
                 Map<String, String> clusterInfo,
                 Map<String, String> settings,
-                List<String> unreadable)
+                List<String> unreadable,
+                long receivedMs)
                 implements Report {
+            /// An answer without a time.
+            public Answered(
+                    List<ClusterNode> view,
+                    Map<String, String> info,
+                    Map<String, String> clusterInfo,
+                    Map<String, String> settings,
+                    List<String> unreadable) {
+                this(view, info, clusterInfo, settings, unreadable, 0);
+            }
+
             /// An answer without settings.
             public Answered(
                     List<ClusterNode> view,
@@ -175,6 +187,23 @@ public record ClusterSnapshot(
     /// {@return a member's `INFO`; empty if it did not answer}
     public Map<String, String> infoOf(ClusterNode node) {
         return answerOf(node).map(Report.Answered::info).orElse(Map.of());
+    }
+
+    /// {@return the time from which the ages in a member's `INFO` count back, or `otherwise` if it is not known}
+    public long receivedMs(ClusterNode node, long otherwise) {
+        return answerOf(node)
+                .map(Report.Answered::receivedMs)
+                .filter(unixMs -> unixMs != 0)
+                .orElse(otherwise);
+    }
+
+    /// {@return whether a member may only be slow: its answer is still awaited, and no node suspects it}
+    public boolean isLate(ClusterNode node) {
+        return !node.flags().isFailed()
+                && !node.flags().isSuspected()
+                && silence(node.address())
+                        .filter(failure -> failure.reason() == NodeException.Reason.LATE)
+                        .isPresent();
     }
 
     /// {@return one of [Report.Answered#settings]; empty if it is not known}

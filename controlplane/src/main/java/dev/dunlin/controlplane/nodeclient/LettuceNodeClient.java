@@ -83,6 +83,11 @@ public final class LettuceNodeClient implements NodeClient {
         usesTls = credentials.tls() != null;
     }
 
+    /// Runs `listener`, which must not block, whenever a node closes a connection, as it does when its process ends.
+    public void onConnectionLost(Runnable listener) {
+        connections.onLoss(listener);
+    }
+
     @Override
     public boolean usesTls() {
         return usesTls;

@@ -9,8 +9,10 @@ import dev.dunlin.base.discovery.PortRules;
 import dev.dunlin.base.secrets.TlsMaterial;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
 import io.lettuce.core.ClientOptions;
+import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisCommandExecutionException;
+import io.lettuce.core.RedisConnectionStateListener;
 import io.lettuce.core.RedisException;
 import io.lettuce.core.RedisFuture;
 import io.lettuce.core.RedisURI;
@@ -25,9 +27,11 @@ import io.lettuce.core.protocol.ProtocolKeyword;
 import io.lettuce.core.protocol.ProtocolVersion;
 import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.DefaultClientResources;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -57,6 +61,9 @@ final class NodeConnections implements AutoCloseable {
     private final Map<Place, CompletableFuture<StatefulRedisConnection<byte[], byte[]>>>
             connections = new ConcurrentHashMap<>();
 
+    /// The connections that are past their login. One that a node refuses is not lost.
+    private final Set<RedisChannelHandler<?, ?>> established = ConcurrentHashMap.newKeySet();
+
     /// A database of a node. The database belongs to the connection, which all threads share.
     private record Place(HostPort node, int database) {}
 
@@ -80,6 +87,25 @@ final class NodeConnections implements AutoCloseable {
                         .socketOptions(
                                 SocketOptions.builder().connectTimeout(CONNECT_TIMEOUT).build())
                         .build());
+    }
+
+    /// Runs `listener`, which must not block, whenever a connection ends that we have not closed.
+    void onLoss(Runnable listener) {
+        client.addListener(
+                new RedisConnectionStateListener() {
+                    @Override
+                    public void onRedisDisconnected(RedisChannelHandler<?, ?> connection) {
+                        if (established.remove(connection) && !connection.isClosed()) {
+                            listener.run();
+                        }
+                    }
+
+                    @Override
+                    public void onRedisConnected(
+                            RedisChannelHandler<?, ?> connection, SocketAddress address) {
+                        established.add(connection);
+                    }
+                });
     }
 
     private static SslOptions sslOptions(@Nullable Supplier<TlsMaterial> tls) {

@@ -19,6 +19,8 @@ public final class NodeException extends Exception {
         UNREACHABLE(true),
         /// Connected, but no answer in time.
         TIMEOUT(true),
+        /// An observer has stopped waiting, but the answer may still come.
+        LATE(true),
         /// The reply makes no sense.
         MALFORMED(false),
         /// MIGRATE: a key exists at the target already.
@@ -100,6 +102,11 @@ public final class NodeException extends Exception {
         this.node = node;
         this.reason = reason;
         this.advice = advice;
+    }
+
+    /// {@return whether the cause of `e` is only that an observer has stopped waiting}
+    public static boolean isLate(Exception e) {
+        return e.getCause() instanceof NodeException cause && cause.reason == Reason.LATE;
     }
 
     /// {@return the exception for an error reply, with the reason that its text shows}

@@ -6,6 +6,7 @@ import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.health.Findings;
 import dev.dunlin.controlplane.health.HealthChecks;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.workflow.Changes;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import dev.dunlin.controlplane.workflow.run.WorkflowRunner;
@@ -14,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,6 +30,9 @@ public final class ClusterPoller implements AutoCloseable {
     private static final long STOP_SECONDS = 2;
     private static final long INTERVAL_SECONDS = 5;
 
+    /// Enough for the other nodes to notice that a process has ended, and to show when.
+    private static final long AFTER_LOSS_MS = 400;
+
     /// @param snapshot null when no node answered
     /// @param unixMs 0 before the first poll
     public record Poll(@Nullable ClusterSnapshot snapshot, List<Finding> findings, long unixMs) {}
@@ -38,6 +43,7 @@ public final class ClusterPoller implements AutoCloseable {
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofVirtual().name("cluster-poller").factory());
+    private final AtomicBoolean lossPending = new AtomicBoolean();
     private volatile boolean started;
     private volatile Consumer<Poll> listener = _ -> {};
     private volatile Poll last = new Poll(null, List.of(), 0);
@@ -65,9 +71,25 @@ public final class ClusterPoller implements AutoCloseable {
 
     /// Polls once more without waiting for it, unless polling has not started or has ended.
     public void pollSoon() {
+        schedule(this::poll, 0);
+    }
+
+    /// Polls a moment after a node has closed a connection. If all nodes were killed, nobody else knows when.
+    public void connectionLost() {
+        if (started && !lossPending.getAndSet(true)) {
+            schedule(
+                    () -> {
+                        lossPending.set(false);
+                        poll();
+                    },
+                    AFTER_LOSS_MS);
+        }
+    }
+
+    private void schedule(Runnable task, long delayMs) {
         try {
             if (started) {
-                timer.execute(this::poll);
+                var _ = timer.schedule(task, delayMs, TimeUnit.MILLISECONDS);
             }
         } catch (RejectedExecutionException _) {
             // The control plane is stopping.
@@ -78,16 +100,16 @@ public final class ClusterPoller implements AutoCloseable {
     public synchronized void poll() {
         try {
             boolean moving = !runner.running().isEmpty();
-            ClusterSnapshot snapshot = changes.snapshot();
+            ClusterSnapshot snapshot = changes.promptSnapshot();
             moving |= !runner.running().isEmpty();
             last = new Poll(snapshot, examine(snapshot, moving), System.currentTimeMillis());
         } catch (Refused | RuntimeException e) {
             boolean news = last.snapshot() != null || last.unixMs() == 0;
             if (news && !timer.isShutdown()) {
                 LOG.warn("cannot read the cluster's state reason=\"{}\"", e.getMessage());
-                if (e instanceof Refused refused && refused.code() == Refused.Code.UNREACHABLE) {
-                    events.unanswered();
-                }
+            }
+            if (isUnanswered(e) && !timer.isShutdown()) {
+                events.unanswered();
             }
             last = new Poll(null, List.of(), System.currentTimeMillis());
         }
@@ -99,6 +121,13 @@ public final class ClusterPoller implements AutoCloseable {
                 LOG.error("cannot pass a poll on to the console", e);
             }
         }
+    }
+
+    /// A node that is only late may be slow, which is no outage.
+    private static boolean isUnanswered(Exception e) {
+        return e instanceof Refused refused
+                && refused.code() == Refused.Code.UNREACHABLE
+                && !NodeException.isLate(e);
     }
 
     private List<Finding> examine(ClusterSnapshot snapshot, boolean moving) {

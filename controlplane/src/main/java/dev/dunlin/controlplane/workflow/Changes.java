@@ -110,6 +110,15 @@ public final class Changes {
 
     /// {@return the cluster as it is now}
     public ClusterSnapshot snapshot() throws Refused {
+        return snapshot(false);
+    }
+
+    /// {@return the same for those who watch the cluster} It does not wait for hung nodes.
+    public ClusterSnapshot promptSnapshot() throws Refused {
+        return snapshot(true);
+    }
+
+    private ClusterSnapshot snapshot(boolean prompt) throws Refused {
         if (known.addresses().isEmpty()) {
             throw new Refused(
                     Refused.Code.PRECONDITION,
@@ -117,18 +126,21 @@ public final class Changes {
                     clusterctl("up"));
         }
         try {
-            return known.snapshot();
+            return prompt ? known.promptSnapshot() : known.snapshot();
         } catch (NodeException e) {
             if (e.reason() == NodeException.Reason.DENIED) {
                 throw Refused.denied(e);
             }
-            throw new Refused(
-                    Refused.Code.UNREACHABLE,
-                    "no node answers; last error: " + e.text(),
-                    e.adviceOr(
-                            Advice.of(
-                                    "start the nodes, or if they were replaced, use a present member as the seed; for a local cluster, run ",
-                                    clusterctl("up"))));
+            var refused =
+                    new Refused(
+                            Refused.Code.UNREACHABLE,
+                            "no node answers; last error: " + e.text(),
+                            e.adviceOr(
+                                    Advice.of(
+                                            "start the nodes, or if they were replaced, use a present member as the seed; for a local cluster, run ",
+                                            clusterctl("up"))));
+            refused.initCause(e);
+            throw refused;
         }
     }
 

@@ -43,6 +43,7 @@ public final class KnownNodes {
 
     private final @Nullable MemberFiles files;
     private final ClusterReader reader;
+    private final ClusterReader promptReader;
     private final KnownPlaces places;
     private final KnownIdentity cluster;
     private List<HostPort> learned;
@@ -66,6 +67,7 @@ public final class KnownNodes {
             throws IOException {
         this.files = directory == null ? null : new MemberFiles(directory);
         this.reader = reader;
+        this.promptReader = reader.prompt();
         this.places = new KnownPlaces(directory == null ? null : directory.resolve("places"));
         this.cluster = new KnownIdentity(files);
         this.seeds = new LinkedHashSet<>(seeds);
@@ -172,13 +174,22 @@ public final class KnownNodes {
 
     /// Same, but these members are not asked, because they were declared lost.
     public ClusterSnapshot snapshotWithout(Set<NodeId> lost) throws NodeException {
-        ClusterSnapshot snapshot = read(reader.without(lost));
+        return snapshot(reader.without(lost));
+    }
+
+    /// Same as [#snapshot()], but a hung node does not delay it; see [ClusterReader#prompt].
+    public ClusterSnapshot promptSnapshot() throws NodeException {
+        return snapshot(promptReader);
+    }
+
+    private ClusterSnapshot snapshot(ClusterReader reader) throws NodeException {
+        ClusterSnapshot snapshot = read(reader);
         List<HostPort> members = snapshot.isOfNoCluster() ? lastMembers() : List.of();
         if (!members.isEmpty()) {
             // The cluster is gone only if no member can return with its files.
             reader.requireAnswers(members, snapshot.topology().nodes().getFirst().name());
             // One may have started since the first read.
-            snapshot = read(reader.without(lost));
+            snapshot = read(reader);
         }
         Optional<ClusterIdentity> identity = snapshot.identity();
         identity.ifPresent(cluster::set);
