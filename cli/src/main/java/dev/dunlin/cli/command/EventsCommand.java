@@ -47,6 +47,8 @@ import picocli.CommandLine.Option;
             "  clusterctl events --watch -o json    one document a line"
         })
 final class EventsCommand implements Callable<Integer> {
+    private static final int LIMIT_MAX = 1000;
+
     private final Session session;
 
     @Option(
@@ -98,9 +100,7 @@ final class EventsCommand implements Callable<Integer> {
             } else {
                 ListEventsResponse response = connection.call(c -> c.events().list(request));
                 List<Event> events =
-                        response.getEventsList().stream()
-                                .sorted(Comparator.comparingLong(Event::getTimeMs))
-                                .toList();
+                        inOrder(response.getEventsList());
                 session.print(
                         common.output,
                         events.isEmpty()
@@ -135,16 +135,36 @@ final class EventsCommand implements Callable<Integer> {
                                         + reason)));
     }
 
+    /// {@return the events in the order in which they happened}
+    private static List<Event> inOrder(List<Event> events) {
+        return events.stream().sorted(Comparator.comparingLong(Event::getTimeMs)).toList();
+    }
+
+    /// The stream has the order of recording, in which the end of a workflow precedes the failover that it made. So it only tells
+    /// when to list, which polls the cluster first.
     private void watch(Connection connection, ListEventsRequest request) {
+        long last = printNext(connection, request);
+        var later = request.toBuilder().setLimit(LIMIT_MAX);
         try {
-            var events = EventServiceGrpc.newBlockingStub(connection.channel()).watch(request);
+            var events =
+                    EventServiceGrpc.newBlockingStub(connection.channel())
+                            .watch(later.setAfter(last).build());
             while (!session.terminal().out().checkError() && events.hasNext()) {
-                Event event = events.next();
-                session.printNext(common.output, line(event), document(event));
+                if (events.next().getNumber() > last) {
+                    last = printNext(connection, later.setAfter(last).build());
+                }
             }
         } catch (StatusRuntimeException e) {
             throw connection.refused(e);
         }
+    }
+
+    /// {@return the highest number that has been printed}
+    private long printNext(Connection connection, ListEventsRequest request) {
+        List<Event> events =
+                inOrder(connection.call(c -> c.events().list(request)).getEventsList());
+        events.forEach(event -> session.printNext(common.output, line(event), document(event)));
+        return events.stream().mapToLong(Event::getNumber).reduce(request.getAfter(), Math::max);
     }
 
     private static String line(Event event) {

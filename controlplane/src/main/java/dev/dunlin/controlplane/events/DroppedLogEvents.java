@@ -36,7 +36,7 @@ final class DroppedLogEvents {
                 String drop = info.get("run_id") + "-" + info.get("dropped_logs");
                 present.add(drop);
                 if (!seen.contains(drop) && !isLogged(drop)) {
-                    events.add(event(node, info, drop, unixMs));
+                    events.add(event(node, info, drop, now.receivedMs(node, unixMs)));
                 }
             }
         }

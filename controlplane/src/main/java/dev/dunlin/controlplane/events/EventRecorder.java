@@ -8,6 +8,9 @@ import dev.dunlin.controlplane.workflow.journal.Order;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import java.util.Collection;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -22,6 +25,7 @@ public final class EventRecorder {
     private final EventLog log;
     private final LongSupplier unixMs;
     private final SnapshotEvents polls = new SnapshotEvents();
+    private final NodeEvents nodes;
     private final FlushEvents flushes;
     private final OutageEvents outages;
     private final SetAsideEvents copies;
@@ -48,7 +52,8 @@ public final class EventRecorder {
         this.unixMs = unixMs;
         this.flushes = new FlushEvents(log);
         reports = new ReportedEvents(log);
-        outages = new OutageEvents(log);
+        nodes = new NodeEvents(log);
+        outages = new OutageEvents(log, nodes);
         copies = new SetAsideEvents(log);
         droppedLogs = new DroppedLogEvents(log);
         restartLosses = new RestartLossEvents(log);
@@ -56,35 +61,48 @@ public final class EventRecorder {
 
     /// @param changing whether a workflow was running during the poll
     public void polled(ClusterSnapshot snapshot, boolean changing) {
-        for (Event event :
-                polls.next(
-                        snapshot,
-                        unixMs.getAsLong(),
-                        workflowChanged.getAndSet(changing) || changing)) {
-            String promotion = event.details().get(SnapshotEvents.PROMOTION);
-            if (promotion == null
-                    || log.latest(
-                                    logged ->
-                                            promotion.equals(
-                                                    logged.details().get(SnapshotEvents.PROMOTION)),
-                                    1)
-                            .isEmpty()) {
-                log.add(event);
-            }
+        long pollMs = unixMs.getAsLong();
+        var bus = new BusReports(snapshot, pollMs);
+        List<Event> changes =
+                polls
+                        .next(snapshot, pollMs, workflowChanged.getAndSet(changing) || changing)
+                        .stream()
+                        .filter(event -> !isLoggedPromotion(event))
+                        .toList();
+        var found = new ArrayList<>(nodes.next(snapshot, bus, changes));
+        try {
+            found.addAll(changes);
+            found.addAll(outages.next(snapshot, bus, List.copyOf(found)));
+            found.addAll(flushes.next(snapshot));
+            found.addAll(reports.next(snapshot));
+            found.addAll(droppedLogs.next(snapshot, pollMs));
+            found.addAll(copies.next(snapshot));
+            found.addAll(restartLosses.next(snapshot));
+        } finally {
+            // The sort is stable, so a cause stays before an effect that has the same time.
+            found.sort(Comparator.comparingLong(Event::unixMs));
+            found.forEach(log::add);
         }
-        flushes.next(snapshot).forEach(log::add);
-        reports.next(snapshot).forEach(log::add);
-        droppedLogs.next(snapshot, unixMs.getAsLong()).forEach(log::add);
-        copies.next(snapshot).forEach(log::add);
-        restartLosses.next(snapshot).forEach(log::add);
-        outages.next(snapshot, unixMs.getAsLong()).ifPresent(log::add);
         // Last, because it may have to ask nodes.
-        stalls.next(snapshot, unixMs.getAsLong()).forEach(log::add);
+        stalls.next(snapshot, pollMs).forEach(log::add);
+    }
+
+    private boolean isLoggedPromotion(Event event) {
+        String promotion = event.details().get(SnapshotEvents.PROMOTION);
+        return promotion != null
+                && !log.latest(
+                                logged ->
+                                        promotion.equals(
+                                                logged.details().get(SnapshotEvents.PROMOTION)),
+                                1)
+                        .isEmpty();
     }
 
     /// Records a poll that no node has answered.
     public void unanswered() {
-        outages.unanswered(unixMs.getAsLong()).ifPresent(log::add);
+        long pollMs = unixMs.getAsLong();
+        nodes.unanswered(pollMs).forEach(log::add);
+        outages.unanswered(pollMs).ifPresent(log::add);
     }
 
     public void workflowChanged(Workflow.Status workflow) {

@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out what has happened between two polls of the cluster.
+/// Finds out how members, roles and slots have changed between two polls of the cluster.
 ///
 /// A Dunlin node reports its latest promotion itself, with cause and duration. So such a failover is found even without an earlier poll.
 ///
@@ -30,9 +30,6 @@ final class SnapshotEvents {
 
     /// Null before the first poll.
     private @Nullable ClusterSnapshot before;
-
-    /// The `run_id` with which each member has last answered.
-    private final Map<NodeId, String> runs = new HashMap<>();
 
     /// How many accepted losses each member has last reported for its lossless shard.
     private final Map<NodeId, Long> losses = new HashMap<>();
@@ -48,8 +45,14 @@ final class SnapshotEvents {
             return events;
         }
         for (ClusterNode node : now.topology().nodes()) {
-            if (earlier != null) {
-                membership(earlier, now, node, unixMs).ifPresent(events::add);
+            if (earlier != null && earlier.topology().node(node.id()).isEmpty()) {
+                events.add(
+                        event(
+                                EventTime.polled(unixMs),
+                                Event.Kind.NODE_JOINED,
+                                node,
+                                "has joined the cluster",
+                                Map.of()));
             }
             failover(earlier, now, node, unixMs)
                     .or(() ->
@@ -61,17 +64,14 @@ final class SnapshotEvents {
             if (durability.hasRecord()) {
                 losses.put(node.id(), durability.lossesAccepted());
             }
-            Optional.ofNullable(now.infoOf(node).get("run_id"))
-                    .ifPresent(run -> runs.put(node.id(), run));
         }
         if (earlier != null) {
             for (ClusterNode node : earlier.topology().nodes()) {
                 if (now.topology().node(node.id()).isEmpty()) {
-                    runs.remove(node.id());
                     losses.remove(node.id());
                     events.add(
                             event(
-                                    unixMs,
+                                    EventTime.polled(unixMs),
                                     Event.Kind.NODE_LEFT,
                                     node,
                                     "has left the cluster",
@@ -96,39 +96,6 @@ final class SnapshotEvents {
         return events;
     }
 
-    private Optional<Event> membership(
-            ClusterSnapshot earlier, ClusterSnapshot now, ClusterNode node, long unixMs) {
-        Optional<ClusterNode> was = earlier.topology().node(node.id());
-        if (was.isEmpty()) {
-            return Optional.of(
-                    event(
-                            unixMs,
-                            Event.Kind.NODE_JOINED,
-                            node,
-                            "has joined the cluster",
-                            Map.of()));
-        }
-        Map<String, String> info = now.infoOf(node);
-        boolean answered = earlier.answerOf(was.get()).isPresent();
-        if (now.answerOf(node).isEmpty()) {
-            return Optional.of(
-                            event(unixMs, Event.Kind.NODE_DOWN, node, "does not answer", Map.of()))
-                    .filter(_ -> answered);
-        }
-        if (runs.containsKey(node.id())
-                && !Objects.equals(runs.get(node.id()), info.get("run_id"))) {
-            return Optional.of(
-                    event(
-                            unixMs,
-                            Event.Kind.NODE_RESTARTED,
-                            node,
-                            "has restarted, and runs " + Info.version(info),
-                            Map.of("version", Info.version(info))));
-        }
-        return Optional.of(event(unixMs, Event.Kind.NODE_UP, node, "answers again", Map.of()))
-                .filter(_ -> !answered);
-    }
-
     private static String promotion(Map<String, String> info) {
         return info.containsKey("promotions")
                 ? info.get("run_id") + "-" + info.get("promotions")
@@ -151,26 +118,18 @@ final class SnapshotEvents {
                         : was.map(ClusterNode::primary).orElse(null);
         // A Dunlin node reports its promotion a moment after the others know of it, unless it has
         // restarted since.
+        Map<String, String> old =
+                earlier == null ? Map.of() : was.map(earlier::infoOf).orElse(Map.of());
         boolean willReport =
-                Info.configurationVersion(info) >= 0
-                        && earlier != null
-                        && was.map(earlier::infoOf)
-                                .filter(old ->
-                                        Objects.equals(old.get("run_id"), info.get("run_id")))
-                                .isPresent();
+                Info.configurationVersion(old) >= 0
+                        && (now.isLate(node)
+                                || Objects.equals(old.get("run_id"), info.get("run_id")));
         if (former == null || !(reported || (!node.slots().isEmpty() && !willReport))) {
             return Optional.empty();
         }
         String cause = reported ? info.getOrDefault("promotion_cause", "unknown") : "unknown";
         long durationMs = reported ? Info.number(info, "promotion_duration_ms", -1) : -1;
-        WriteLoss loss =
-                reported
-                        ? WriteLoss.ofPromotion(
-                                info,
-                                earlier == null
-                                        ? Map.of()
-                                        : was.map(earlier::infoOf).orElse(Map.of()))
-                        : WriteLoss.UNKNOWN;
+        WriteLoss loss = reported ? WriteLoss.ofPromotion(info, old) : WriteLoss.UNKNOWN;
         String formerName =
                 now.topology()
                         .node(former)
@@ -193,7 +152,11 @@ final class SnapshotEvents {
                 "took over from " + formerName + describe(cause, durationMs) + "; " + loss.text();
         return Optional.of(
                 event(
-                        reported ? unixMs - Info.number(info, "promotion_ms_ago", 0) : unixMs,
+                        reported
+                                ? EventTime.reported(
+                                        now.receivedMs(node, unixMs)
+                                                - Info.number(info, "promotion_ms_ago", 0))
+                                : EventTime.polled(unixMs),
                         Event.Kind.FAILOVER,
                         node,
                         text,
@@ -228,7 +191,7 @@ final class SnapshotEvents {
         details.put("slots", slots.toString());
         return Optional.of(
                 event(
-                        unixMs,
+                        EventTime.polled(unixMs),
                         Event.Kind.LOSS_ACCEPTED,
                         node,
                         "has recovered " + slots.count() + " slots; " + loss.text(),
@@ -277,7 +240,7 @@ final class SnapshotEvents {
             if (!gained.isEmpty()) {
                 events.add(
                         event(
-                                unixMs,
+                                EventTime.polled(unixMs),
                                 Event.Kind.SLOTS_MOVED,
                                 node,
                                 "got "
@@ -290,13 +253,13 @@ final class SnapshotEvents {
     }
 
     private static Event event(
-            long unixMs,
+            EventTime time,
             Event.Kind kind,
             ClusterNode node,
             String text,
             Map<String, String> details) {
         var all = new HashMap<>(details);
         all.put("id", node.id().value());
-        return new Event(unixMs, kind, node.name(), text, all);
+        return time.event(kind, node.name(), text, all);
     }
 }

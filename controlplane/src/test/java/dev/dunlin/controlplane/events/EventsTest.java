@@ -114,8 +114,8 @@ class EventsTest {
 
         assertThat(texts(log))
                 .containsExactly(
-                        "b:1 took over from a:1, which had failed, 1500 ms after their last contact; any writes that it had not received are lost",
-                        "a:1 does not answer");
+                        "a:1 does not answer",
+                        "b:1 took over from a:1, which had failed, 1500 ms after their last contact; any writes that it had not received are lost");
         Event failover = log.latest(event -> event.kind() == Event.Kind.FAILOVER, 1).getFirst();
         assertThat(failover.unixMs()).isEqualTo(9600);
         assertThat(failover.details()).containsEntry("possibleLoss", "true");
@@ -159,8 +159,8 @@ class EventsTest {
                 .containsExactly(
                         "a:1 FLUSHALL by user a,b=c from [::1]:1",
                         "a:1 FLUSHDB ASYNC in database 2 by user a,b=c from [::1]:2",
-                        "a:1 has restarted, and runs Redis unknown",
-                        "a:1 FUNCTION FLUSH by user a,b=c from [::1]:1");
+                        "a:1 FUNCTION FLUSH by user a,b=c from [::1]:1",
+                        "a:1 has restarted, and runs Redis unknown (time of the poll)");
         assertThat(log.latest(event -> event.kind() == Event.Kind.FLUSH, 9))
                 .extracting(Event::unixMs)
                 .containsExactly(1001L, 1002L, 1001L);
@@ -358,7 +358,8 @@ class EventsTest {
                         failedOver(withLosses(Map.of("run_id", "2"), "1")));
 
         assertThat(event.text())
-                .endsWith("unknown reason; it is not known whether writes were lost");
+                .endsWith(
+                        "unknown reason; it is not known whether writes were lost (time of the poll)");
     }
 
     @Test
@@ -416,10 +417,10 @@ class EventsTest {
 
         assertThat(texts(log))
                 .containsExactly(
-                        "a:1 does not answer",
-                        "cluster does not serve 16384 of 16384 slots",
-                        "a:1 answers again",
-                        "cluster serves all slots again, after about 42 s");
+                        "a:1 does not answer (time of the poll)",
+                        "cluster does not serve 16384 of 16384 slots (time of the poll)",
+                        "a:1 answers again (time of the poll)",
+                        "cluster serves all slots again, after about 42 s (time of the poll)");
     }
 
     @Test
@@ -435,7 +436,9 @@ class EventsTest {
         recorder.polled(snapshot(Map.of(node(A, null, SlotSet.ALL), Map.of("run_id", "1"))), true);
         recorder.unanswered();
         assertThat(texts(log))
-                .containsExactly("cluster has no node that answers the control plane");
+                .containsExactly(
+                        "a:1 does not answer (time of the poll)",
+                        "cluster has no node that answers the control plane (time of the poll)");
     }
 
     @Test
@@ -456,7 +459,8 @@ class EventsTest {
         }
 
         assertThat(texts(log))
-                .containsExactly("b:1 got 10 slots without a workflow of this control plane");
+                .containsExactly(
+                        "b:1 got 10 slots without a workflow of this control plane (time of the poll)");
     }
 
     @Test
