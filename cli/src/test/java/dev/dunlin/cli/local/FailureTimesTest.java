@@ -146,8 +146,10 @@ class FailureTimesTest {
         int start = indexOf(events, "CLUSTER_DOWN", "cluster", failure.heardMs());
         int end = indexOf(events, "CLUSTER_UP", "cluster", failure.promotedMs());
         assertThat(List.of(down, start, failover, end)).as("%s in %s", failure, events).isSorted();
-        assertThat(events.get(end).details().get("durationMs").asLong())
-                .isCloseTo(failure.promotedMs() - failure.heardMs(), within(TOLERANCE_MS));
+        for (int index : List.of(failover, end)) {
+            assertThat(events.get(index).details().get("durationMs").asLong())
+                    .isCloseTo(failure.promotedMs() - failure.heardMs(), within(TOLERANCE_MS));
+        }
     }
 
     /// {@return the position of the only such event near this time}

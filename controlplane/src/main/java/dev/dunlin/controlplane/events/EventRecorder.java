@@ -72,6 +72,10 @@ public final class EventRecorder {
         var found = new ArrayList<>(nodes.next(snapshot, bus, changes));
         try {
             found.addAll(changes);
+            // If one poll dates both, a primary's return comes after its replacement.
+            found.sort(
+                    Comparator.comparing(event ->
+                            event.kind() == Event.Kind.NODE_UP && EventTime.of(event).ofPoll()));
             found.addAll(outages.next(snapshot, bus, List.copyOf(found)));
             found.addAll(flushes.next(snapshot));
             found.addAll(reports.next(snapshot));

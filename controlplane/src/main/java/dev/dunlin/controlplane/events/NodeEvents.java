@@ -2,7 +2,6 @@
 package dev.dunlin.controlplane.events;
 
 import dev.dunlin.base.cluster.ClusterNode;
-import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import java.util.ArrayList;
@@ -33,17 +32,14 @@ final class NodeEvents {
         members.keySet().removeIf(id -> now.topology().node(id).isEmpty());
         var events = new ArrayList<Event>();
         for (ClusterNode node : now.topology().nodes()) {
-            // A replica of an earlier release keeps no history, but reports this with its
-            // promotion.
-            var lastContactMs =
+            Event failover =
                     changes.stream()
                             .filter(event -> isFailureOf(node, event))
-                            .mapToLong(event ->
-                                    event.unixMs() - Info.number(event.details(), "durationMs", 1))
-                            .min();
+                            .findFirst()
+                            .orElse(null);
             events.addAll(
                     members.computeIfAbsent(node.id(), _ -> new NodeTimeline(node, log))
-                            .next(node, now, bus, lastContactMs));
+                            .next(node, now, bus, failover));
         }
         return events;
     }

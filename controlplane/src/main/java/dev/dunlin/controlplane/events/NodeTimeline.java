@@ -11,7 +11,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -99,9 +98,9 @@ final class NodeTimeline {
 
     /// {@return the events since the last call, oldest first}
     ///
-    /// @param lastContactMs for a primary that was just replaced: when its replica last heard from it
+    /// @param failover the one that this poll has found after a failure of the member; null if none
     List<Event> next(
-            ClusterNode member, ClusterSnapshot now, BusReports bus, OptionalLong lastContactMs) {
+            ClusterNode member, ClusterSnapshot now, BusReports bus, @Nullable Event failover) {
         node = member;
         found.clear();
         long pollMs = bus.pollMs();
@@ -130,8 +129,8 @@ final class NodeTimeline {
             restarted(restart, info, List.of(), pollMs);
         } else if (answers && !cutOff) {
             cameBack(EventTime.polled(pollMs), List.of(), pollMs);
-        } else if (missing && lastContactMs.isPresent() && answeredMs != Long.MIN_VALUE) {
-            wentDown(EventTime.reported(lastContactMs.getAsLong()), pollMs);
+        } else if (missing && failover != null) {
+            wentDown(EventTime.reported(lastContactMs(failover)), pollMs);
         } else if (missing) {
             missed(pollMs);
         }
@@ -140,6 +139,12 @@ final class NodeTimeline {
             answeredMs = now.receivedMs(node, pollMs);
         }
         return List.copyOf(found);
+    }
+
+    /// A replica of an earlier release keeps no history, but its promotion says when it last heard from its primary.
+    private long lastContactMs(Event failover) {
+        long contactMs = failover.unixMs() - Info.number(failover.details(), "durationMs", 0);
+        return answeredMs < failover.unixMs() ? Math.max(contactMs, answeredMs) : contactMs;
     }
 
     /// {@return the events of a poll that no node has answered}

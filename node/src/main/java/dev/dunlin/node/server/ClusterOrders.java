@@ -332,12 +332,14 @@ final class ClusterOrders implements ClusterMember.Orders {
         if (joined == null || former == null) {
             return false;
         }
-        long contactMs =
+        long linkMs =
                 switch (link()) {
                     case UP -> replication.asReplica().linkHeardMs();
                     case DOWN -> replication.asReplica().linkDownSinceMs();
                     case NO_DATA, NEVER_SYNCED -> -1;
                 };
+        // An idle replication link is silent for ten seconds at a time.
+        long contactMs = Math.max(linkMs, joined.bus().view().history().absentSinceMs(former.id()));
         Promotions.Cause cause =
                 observation
                         .promotions()

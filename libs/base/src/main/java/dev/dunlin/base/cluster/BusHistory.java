@@ -92,6 +92,15 @@ public record BusHistory(boolean restarted, List<Absence> absences, List<Outage>
         return new BusHistory(Info.number(info, RESTARTED, 0) == 1, absences, outages);
     }
 
+    /// {@return since when a node has been absent; -1 if it is not}
+    public long absentSinceMs(NodeId node) {
+        return absences.stream()
+                .filter(absence -> absence.node().equals(node) && !absence.hasEnded())
+                .mapToLong(Absence::sinceMs)
+                .max()
+                .orElse(-1);
+    }
+
     /// {@return the fields of INFO}
     public Map<String, String> fields(long nowMs) {
         var fields = new LinkedHashMap<String, String>();
