@@ -137,6 +137,7 @@ export async function loseProcesses(tab, cluster) {
   process.kill(cluster.pid(`node-${cluster.port}`), 'SIGKILL');
   await tab.page
     .getByRole('listitem')
+    .filter({ hasText: `took over from 127.0.0.1:${cluster.port},` })
     .getByText(/^.?Failover$/)
     .waitFor();
   await tab.check('timeline');

@@ -5,6 +5,7 @@ import { parseArgs } from 'node:util';
 import { chromium } from 'playwright-core';
 import { Cluster } from './cluster.js';
 import { measureCost } from './cost.js';
+import { freezePrimary } from './freeze.js';
 import { incident } from './incident.js';
 import { thousandNodes } from './large.js';
 import { changeSetting, lookAround, loseProcesses, rebalance, viewOnly } from './live.js';
@@ -47,6 +48,7 @@ try {
   await incident(await Tab.open(browser, values.pictures), cluster.url);
   await stalls(await Tab.open(browser, values.pictures), cluster.url);
   if (values.cost) await measureCost(tab, cluster);
+  await freezePrimary(tab, cluster);
   await loseProcesses(tab, cluster);
   console.log('the console has passed');
 } catch (error) {
