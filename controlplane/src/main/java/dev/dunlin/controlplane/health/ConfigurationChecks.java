@@ -52,7 +52,7 @@ public final class ConfigurationChecks {
                                         + names(differing)
                                         + ": "
                                         + evidence(new Drift(item, now.variants(item))),
-                                Remedy.clusterctl("config sync")));
+                                remedy(now, item)));
             }
         }
         for (Drift drift : Drift.find(nodes, now.primaries())) {
@@ -110,6 +110,13 @@ public final class ConfigurationChecks {
         return nodes.size() <= NODES_NAMED_MAX
                 ? named
                 : named + " and " + (nodes.size() - NODES_NAMED_MAX) + " more";
+    }
+
+    /// {@return what ends the drift of an item}
+    public static Remedy remedy(ClusterConfiguration now, ConfigItem item) {
+        return now.stored().entries().containsKey(item)
+                ? Remedy.clusterctl("config sync")
+                : remedy(item);
     }
 
     /// These commands store the item, and set it on every node.
