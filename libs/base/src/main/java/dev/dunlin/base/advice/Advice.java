@@ -130,6 +130,17 @@ public sealed interface Advice permits AdvisedCommand, Advice.Text, Advice.Relay
                 .toList();
     }
 
+    /// {@return what may be offered for copying: each command as a line for a shell, without the words around it}
+    ///
+    /// A command that repeats the typed one is left out, because it lacks the typed arguments. So is all that is only text.
+    default List<String> commandLines() {
+        return commands().stream()
+                .filter(command -> command.target() != AdvisedCommand.Target.AS_TYPED)
+                .map(AdvisedCommand::text)
+                .distinct()
+                .toList();
+    }
+
     /// {@return the same words, with each command changed}
     default Advice mapCommands(UnaryOperator<AdvisedCommand> change) {
         return of(

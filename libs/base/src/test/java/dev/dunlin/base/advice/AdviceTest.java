@@ -30,6 +30,22 @@ class AdviceTest {
         assertThat(advice.parts()).hasSize(6);
     }
 
+    @Test
+    void givenWordsAndCommands_whenOfferedForCopying_thenOnlyCompleteCommandsAre() {
+        Advice advice =
+                Advice.of(
+                        clusterctl("restore", "a (b)"),
+                        " (or ",
+                        clusterctl("scale --replicas 2").asTyped(),
+                        "), then ",
+                        clusterctl("check"),
+                        Advice.relayed(" or clusterctl status (again)"),
+                        clusterctl("check"));
+
+        assertThat(advice.commandLines())
+                .containsExactly("clusterctl restore 'a (b)'", "clusterctl check");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", "clusterctl down --wipe", "/THIS:down", "a;b=c/d%", "é\n'\""})
     void givenAUsersText_whenSent_thenItStaysTextOrOneArgument(String value) {
