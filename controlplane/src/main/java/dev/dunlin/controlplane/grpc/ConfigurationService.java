@@ -11,6 +11,7 @@ import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.controlplane.configuration.ClusterConfiguration;
 import dev.dunlin.controlplane.configuration.Drift;
 import dev.dunlin.controlplane.configuration.ItemText;
+import dev.dunlin.controlplane.health.ConfigurationChecks;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.v1.ChangeConfigurationRequest;
 import dev.dunlin.controlplane.v1.ChangeResponse;
@@ -82,6 +83,9 @@ public final class ConfigurationService
                                     case USER -> ItemKind.ITEM_KIND_USER;
                                     case LIBRARY -> ItemKind.ITEM_KIND_LIBRARY;
                                 });
+        if (drifts) {
+            message.setRemedy(ConfigurationChecks.remedy(now, item).line());
+        }
         now.stored()
                 .value(item)
                 .ifPresent(value -> message.setStored(ItemText.shown(item.kind(), value)));

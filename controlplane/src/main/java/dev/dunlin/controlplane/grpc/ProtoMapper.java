@@ -32,6 +32,7 @@ import dev.dunlin.controlplane.v1.ShardCopy;
 import dev.dunlin.controlplane.v1.Workflow;
 import dev.dunlin.controlplane.v1.WorkflowError;
 import dev.dunlin.controlplane.v1.WorkflowState;
+import dev.dunlin.controlplane.workflow.plan.AcceptedLoss;
 import dev.dunlin.controlplane.workflow.plan.Step;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -350,7 +351,12 @@ final class ProtoMapper {
                         .setSlotsPerSecondMax(status.slotsPerSecondMax())
                         .setPaused(status.paused())
                         .setCaller(status.order().caller())
+                        .setTitle(status.plan().title())
+                        .setUndoes(status.plan().undoes())
                         .setCursor(status.cursor());
+        AcceptedLoss.of(status.plan())
+                .forEach(loss ->
+                        message.addAcceptedLosses("slots " + loss.slots() + ": " + loss.text()));
         var failure = status.failure();
         if (failure != null) {
             message.setError(
@@ -359,6 +365,7 @@ final class ProtoMapper {
                             .setText(failure.text())
                             .setStateNow(failure.stateNow())
                             .setNextCommand(failure.nextCommand())
+                            .addAllCommandLines(failure.next().commandLines())
                             .addAllAdvice(failure.advice()));
         }
         return message.build();

@@ -108,6 +108,7 @@ final class Replies {
                         .setText(error.text)
                         .setStateNow(error.stateNow)
                         .setNextCommand(error.next.text())
+                        .addAllCommandLines(error.next.commandLines())
                         .addAllAdvice(
                                 AdviceCodec.encodeAll(List.of(Advice.of(error.text), error.next)))
                         .build());

@@ -39,6 +39,7 @@ import dev.dunlin.controlplane.workflow.plan.RebalanceSlots;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import dev.dunlin.controlplane.workflow.plan.RemoveNode;
 import dev.dunlin.controlplane.workflow.plan.Reshard;
+import dev.dunlin.controlplane.workflow.plan.RoleChanges;
 import dev.dunlin.controlplane.workflow.plan.SlotChanges;
 import dev.dunlin.controlplane.workflow.plan.Step;
 import dev.dunlin.controlplane.workflow.plan.Strength;
@@ -517,11 +518,7 @@ public final class Changes {
     }
 
     private void requireCurrent(Plan plan) throws Refused {
-        // A change of the configuration checks its own preconditions when it runs.
-        boolean needsLayout =
-                plan.kind() != Plan.Kind.CREATE_CLUSTER
-                        && plan.kind() != Plan.Kind.CHANGE_CONFIGURATION;
-        if (!needsLayout && plan.cluster() == null) {
+        if (plan.kind() == Plan.Kind.CREATE_CLUSTER) {
             return;
         }
         ClusterSnapshot now = snapshot();
@@ -532,7 +529,10 @@ public final class Changes {
                     mismatch.get(),
                     Advice.of(clusterctl("status"), ", to see which cluster this is"));
         }
-        if (needsLayout) {
+        if (plan.kind() == Plan.Kind.CHANGE_CONFIGURATION) {
+            // It does not depend on the layout.
+            new ConfigurationChanges(this).requireCurrent(plan, now);
+        } else {
             requireFingerprint(now, plan.fingerprint());
         }
     }
@@ -565,7 +565,8 @@ public final class Changes {
     private Plan checked(Plan draft, ClusterSnapshot snapshot, List<NodeProbe> joining)
             throws Refused {
         DefaultCopies copies = defaultCopies(snapshot);
-        Plan plan = copies.lowerIn(LosslessPlans.moving(draft, snapshot, copies));
+        Plan plan = new RoleChanges(known, snapshot).in(draft);
+        plan = copies.lowerIn(LosslessPlans.moving(plan, snapshot, copies));
         plan =
                 plan.withWarnings(drainedWarnings(plan, snapshot))
                         .withWarnings(OneShardPlans.warnings(plan, snapshot));

@@ -17,6 +17,7 @@ import dev.dunlin.controlplane.configuration.ChangeWarnings;
 import dev.dunlin.controlplane.configuration.ClusterConfiguration;
 import dev.dunlin.controlplane.configuration.ConfigurationBackup;
 import dev.dunlin.controlplane.configuration.ItemText;
+import dev.dunlin.controlplane.configuration.MissingValues;
 import dev.dunlin.controlplane.configuration.NodeUsage;
 import dev.dunlin.controlplane.configuration.UserRules;
 import dev.dunlin.controlplane.health.ConfigurationChecks;
@@ -90,6 +91,17 @@ public final class ConfigurationChanges {
             return preconditions(snapshot).newest();
         } catch (NodeException e) {
             throw ConfigurationPreconditions.refusal(e);
+        }
+    }
+
+    /// Throws [Refused] if another version was stored since the plan was made. Its step checks this again, but could only fail then.
+    void requireCurrent(Plan plan, ClusterSnapshot snapshot) throws Refused {
+        StoredConfiguration newest = newest(snapshot);
+        String digest = ConfigurationFiles.digest(newest);
+        for (Step.StoreConfiguration step : plan.stepsOf(Step.StoreConfiguration.class)) {
+            if (!digest.equals(step.previousDigest()) && !digest.equals(step.digest())) {
+                throw ConfigurationPreconditions.stale(step.version() - 1, newest.version());
+            }
         }
     }
 
@@ -182,8 +194,29 @@ public final class ConfigurationChanges {
                     items.replace(
                             StoredBusSecret.ITEM,
                             StoredBusSecret.fileIn(now.stored()).orElse(secretFile));
-                    return now.stored().next(items, List.of());
+                    StoredConfiguration next = now.stored().next(items, List.of());
+                    if (items.values().stream().anyMatch(MissingValues::isSuspect)) {
+                        requireValues(items, preconditions(snapshot).require(now.stored(), next));
+                    }
+                    return next;
                 });
+    }
+
+    private static void requireValues(
+            Map<ConfigItem, String> items, Map<HostPort, Map<ConfigItem, String>> previews)
+            throws Refused {
+        for (var item : items.entrySet()) {
+            Optional<String> problem =
+                    MissingValues.find(item.getKey(), item.getValue(), previews.values());
+            if (problem.isPresent()) {
+                throw new Refused(
+                        Refused.Code.INVALID,
+                        problem.get(),
+                        Advice.of(
+                                "give it a value; or, to remove a stored one: ",
+                                clusterctl("config unset", ItemText.text(item.getKey().name()))));
+            }
+        }
     }
 
     private static Map<ConfigItem, String> settings(Map<String, String> values) throws Refused {
@@ -256,6 +289,7 @@ public final class ConfigurationChanges {
         for (HostPort node : nodes) {
             previews.put(node, commands.check(node, next));
         }
+        requireValues(items, previews);
         var now =
                 new ClusterConfiguration(
                         stored, changes.known().configurations(nodes), Set.copyOf(nodes));
@@ -438,12 +472,20 @@ public final class ConfigurationChanges {
         }
         return changes.keep(
                 Plan.of(
-                        Plan.Kind.CHANGE_CONFIGURATION,
-                        snapshot.topology().fingerprint(),
-                        steps,
-                        List.of(),
-                        warnings,
-                        0));
+                                Plan.Kind.CHANGE_CONFIGURATION,
+                                snapshot.topology().fingerprint(),
+                                steps,
+                                List.of(),
+                                warnings,
+                                0)
+                        .about(ItemText.text(ConfigItem.text(changedItems(now.stored(), next)))));
+    }
+
+    private static List<ConfigItem> changedItems(
+            StoredConfiguration before, StoredConfiguration next) {
+        return next.changedSince(before).stream()
+                .filter(item -> Declaration.of(item).isEmpty())
+                .toList();
     }
 
     private static Map<HostPort, NodeUsage> usage(ClusterSnapshot snapshot) {
@@ -480,8 +522,7 @@ public final class ConfigurationChanges {
                     files.keep(next),
                     files.keep(now.stored()),
                     files.keep(now.unstored(next)),
-                    next.changedSince(now.stored()).stream()
-                            .filter(item -> Declaration.of(item).isEmpty())
+                    changedItems(now.stored(), next).stream()
                             .map(ConfigItem::kind)
                             .distinct()
                             .toList(),

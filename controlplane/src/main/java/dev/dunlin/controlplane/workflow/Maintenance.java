@@ -10,7 +10,6 @@ import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.Voting;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
 import dev.dunlin.controlplane.workflow.known.Cordons;
-import dev.dunlin.controlplane.workflow.plan.ConfigurationPlans;
 import dev.dunlin.controlplane.workflow.plan.Drain;
 import dev.dunlin.controlplane.workflow.plan.LosslessPlans;
 import dev.dunlin.controlplane.workflow.plan.NodeProbe;
@@ -103,8 +102,7 @@ public final class Maintenance {
         Plan plan =
                 Drain.plan(
                         snapshot, Target.of(snapshot, target), changes.drained(snapshot), settleMs);
-        return changes.checked(
-                new ConfigurationPlans(changes.known(), snapshot).keepingRoles(plan), snapshot);
+        return changes.checked(plan, snapshot);
     }
 
     public Plan uncordon(String text) throws Refused {
@@ -165,9 +163,7 @@ public final class Maintenance {
         ClusterSnapshot snapshot = changes.settled();
         var scale = new Scale(snapshot, size, changes.drained(snapshot));
         List<NodeProbe> fresh = changes.probe(addresses);
-        Plan plan =
-                new ConfigurationPlans(changes.known(), snapshot)
-                        .keepingRoles(scale.plan(fresh, settleMs));
+        Plan plan = scale.plan(fresh, settleMs);
         Map<String, String> settings =
                 plan.steps().isEmpty()
                         ? Map.of()

@@ -105,7 +105,8 @@ class SupportBundleTest {
                         null,
                         List.of(),
                         null,
-                        List.of("planted"));
+                        List.of("planted"),
+                        "planted");
         var order = new Order("planted", "planted", "planted", 0, BackoffLimits.DEFAULT, false);
         var progress = new Progress(0, 1, "planted", 0, 1, 0, 1, 0, 0, null, "planted", null);
         var failure = new Failure("NO_ROOM", "OOM (key 'planted')", "planted", "planted");

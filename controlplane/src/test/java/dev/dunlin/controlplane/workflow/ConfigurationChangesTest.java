@@ -90,6 +90,49 @@ class ConfigurationChangesTest {
                 .isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "maxmemory, '', true",
+        "maxmemory, gb, true",
+        "maxmemory, 0, false",
+        "save, '', false",
+        "notify-keyspace-events, K, false"
+    })
+    void givenAValueWithoutDigits_whenItIsSet_thenItIsRefusedIfTheNodesWouldMakeOneUp(
+            String name, String value, boolean refused) throws Exception {
+        if (refused) {
+            assertThatThrownBy(() -> configuration.setSettings(Map.of(name, value)))
+                    .hasMessage(
+                            "the setting maxmemory needs a value: the nodes would take \"%s\" for 0",
+                            value);
+        } else {
+            harness.complete(configuration.setSettings(Map.of(name, value)));
+        }
+    }
+
+    @Test
+    void givenAStalePlan_whenItIsStarted_thenItIsRefusedAndLeavesNoWorkflow() throws Exception {
+        Plan stale = configuration.setSettings(Map.of("hz", "20"));
+        harness.complete(configuration.setSettings(Map.of("timeout", "5")));
+
+        assertThatThrownBy(() -> harness.run(stale))
+                .isInstanceOfSatisfying(
+                        Refused.class,
+                        refused -> assertThat(refused.code()).isEqualTo(Refused.Code.STALE_PLAN));
+
+        assertThat(harness.runner.list(10)).hasSize(1);
+    }
+
+    @Test
+    void givenChanges_whenTheyAreListed_thenTheirTitlesHaveNamesAndNoValues() throws Exception {
+        harness.complete(configuration.setSettings(Map.of("hz", "20", "timeout", "5")));
+        harness.complete(configuration.setUser("app", List.of("#" + HASH)));
+
+        assertThat(harness.runner.list(10))
+                .map(status -> status.plan().title())
+                .containsExactly("change user app", "change settings hz, timeout");
+    }
+
     @Test
     void givenLiveValues_whenChangesArePlanned_thenTheyShowOldAndNewButNoHash() throws Exception {
         live(HZ, "10");
@@ -202,7 +245,7 @@ class ConfigurationChangesTest {
                 .hasMessageContaining("lossless mode needs appendonly yes");
         assertThatThrownBy(() -> configuration.remove(Kind.SETTING, List.of("appendonly")))
                 .hasMessageContaining("lossless mode needs appendonly yes");
-        assertThat(harness.run(early).state()).isEqualTo(Workflow.State.FAILED);
+        assertThat(harness.runUnchecked(early).state()).isEqualTo(Workflow.State.FAILED);
         assertThat(cluster.at(7001).configuration).containsEntry(setting("appendonly"), "yes");
     }
 

@@ -284,7 +284,7 @@ final class DrillOperator {
             log.add("  refused: " + refused.text() + "; next: " + refused.nextCommand());
             refusal = Optional.of(refused);
             Matcher cancel =
-                    Pattern.compile("workflow (?:cancel|resume) (\\S+)(,| \\(or cancel)")
+                    Pattern.compile("workflow (?:cancel|resume) (\\S+)(,| \\(or )")
                             .matcher(refused.nextCommand());
             if (cancel.find()) {
                 endWorkflow(cancel.group(1));

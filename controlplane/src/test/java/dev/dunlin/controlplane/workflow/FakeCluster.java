@@ -40,6 +40,10 @@ public final class FakeCluster {
     /// Nodes whose volume was lost: another one has their address now.
     private final Map<NodeId, Node> lost = new TreeMap<>();
 
+    /// With `yes`, a node follows the shard that gets the last slot of its own in an atomic migration.
+    static final ConfigItem REPLICA_MIGRATION =
+            new ConfigItem(ConfigItem.Kind.SETTING, "cluster-allow-replica-migration");
+
     static final int BAN_ROUNDS = 100;
     static final int KEY_BYTES = 1000;
 
@@ -539,6 +543,15 @@ public final class FakeCluster {
         source.slots = source.slots.minus(slots);
         target.slots = target.slots.union(slots);
         target.epoch = greatestEpoch() + 1;
+        if (source.slots.isEmpty() && !source.record().lossless) {
+            for (Node node : nodes.values()) {
+                if ((node == source || source.id.equals(node.primary))
+                        && "yes".equals(node.configuration.get(REPLICA_MIGRATION))) {
+                    node.primary = target.id;
+                    node.data = target.data;
+                }
+            }
+        }
     }
 
     static NodeClient.MigrationStatus ended(NodeClient.MigrationStatus transfer, boolean arrived) {

@@ -89,7 +89,9 @@ final class FakeCommands {
         var words = new ArrayList<Reply>();
         values.forEach((item, value) -> {
             words.add(new Reply.Text(item.toString()));
-            words.add(new Reply.Text(value));
+            // As in Redis, a size without digits is 0.
+            boolean noDigits = item.name().equals("maxmemory") && value.matches("[kmg]?b?");
+            words.add(new Reply.Text(noDigits ? "0" : value));
         });
         return new Reply.Array(words);
     }

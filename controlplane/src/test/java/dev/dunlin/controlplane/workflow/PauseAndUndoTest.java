@@ -7,13 +7,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.controlplane.workflow.journal.Progress;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Refused;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PauseAndUndoTest {
     private static final SlotSet MOVED = SlotSet.of(new SlotRange(100, 103));
@@ -60,7 +64,14 @@ class PauseAndUndoTest {
         try (var harness = new Harness(temp, cluster, client)) {
             Workflow _ = startAndPause(harness);
             assertThatThrownBy(() -> harness.changes.failover("127.0.0.1:7001", false))
-                    .hasMessageContaining("is paused");
+                    .hasMessageContaining("is paused")
+                    .isInstanceOfSatisfying(
+                            Refused.class,
+                            refused ->
+                                    assertThat(refused.advice().commandLines())
+                                            .containsExactly(
+                                                    "clusterctl workflow resume " + FIRST,
+                                                    "clusterctl workflow cancel " + FIRST));
         }
         assertThat(movedTo(7002)).isEqualTo(SlotSet.of(100));
         assertThat(cluster.verify()).isEmpty();
@@ -75,6 +86,70 @@ class PauseAndUndoTest {
         }
         assertThat(movedTo(7002)).isEqualTo(MOVED);
         assertThat(cluster.verify()).isEmpty();
+    }
+
+    @Test
+    void givenAPausedMigration_whenTheControlPlaneRestarts_thenItsProgressIsKept()
+            throws Exception {
+        Progress before;
+        try (var harness = new Harness(temp, cluster, client)) {
+            before = startAndPause(harness).status().progress();
+        }
+        assertThat(before.slotsDone()).isOne();
+        assertThat(before.keysDone()).isPositive();
+
+        try (var harness = new Harness(temp, cluster, client)) {
+            assertThat(harness.runner.require(FIRST).status().progress().moved())
+                    .isEqualTo(before.moved());
+            harness.runner.resume();
+            assertThat(harness.await(harness.runner.cancel(FIRST)).progress().moved())
+                    .isEqualTo(before.moved());
+        }
+
+        Progress after;
+        try (var harness = new Harness(temp, cluster, client)) {
+            assertThat(harness.runner.require(FIRST).status().progress().moved())
+                    .isEqualTo(before.moved());
+            after = harness.retry(FIRST).progress();
+        }
+        assertThat(after.slotsDone()).isEqualTo(MOVED.count());
+        assertThat(after.keysDone()).isEqualTo(client.countKeys(cluster.at(7002).address, MOVED));
+
+        try (var harness = new Harness(temp, cluster, client)) {
+            assertThat(harness.runner.require(FIRST).status().progress().moved())
+                    .isEqualTo(after.moved());
+            harness.complete(harness.changes.undo(FIRST));
+        }
+        try (var harness = new Harness(temp, cluster, client)) {
+            assertThat(harness.runner.list(2))
+                    .map(status -> status.plan().title())
+                    .containsExactly("undo " + FIRST, "migrate slots");
+        }
+    }
+
+    /// An earlier release has written no such file.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void givenNoReadableProgress_whenAPausedMigrationIsResumed_thenItIsCountedOnTheNodes(
+            boolean damaged) throws Exception {
+        Progress before;
+        try (var harness = new Harness(temp, cluster, client)) {
+            before = startAndPause(harness).status().progress();
+        }
+        Path file = temp.resolve(FIRST + ".progress");
+        Files.delete(file);
+        if (damaged) {
+            Files.writeString(file, "{\"slo");
+        }
+
+        try (var harness = new Harness(temp, cluster, client)) {
+            harness.runner.resume();
+            awaitHeld(harness.runner.require(FIRST));
+
+            Progress after = harness.runner.require(FIRST).status().progress();
+            assertThat(after.slotsDone()).isEqualTo(before.slotsDone());
+            assertThat(after.keysDone()).isEqualTo(before.keysDone());
+        }
     }
 
     @Test

@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane.workflow.context;
 
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.controlplane.workflow.journal.Moved;
 import dev.dunlin.controlplane.workflow.journal.Progress;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,7 @@ public final class ProgressMeter {
     private int stepsDone;
     private String currentStep = "";
     private int slotsDone;
+    private int slotsBeforeStep;
     private final int slotsTotal;
     private long keysDone;
     private long keysTotal;
@@ -54,6 +56,17 @@ public final class ProgressMeter {
         this.publish = publish;
     }
 
+    /// Continues from an earlier run of the workflow.
+    ///
+    /// @param slotsBeforeStep how many of the slots belong to steps that are done
+    public void restore(Moved moved, int slotsBeforeStep) {
+        this.slotsBeforeStep = slotsBeforeStep;
+        slotsDone = moved.slots();
+        keysDone = moved.keys();
+        keysTotal = moved.keysTotal();
+        publish();
+    }
+
     public void stepStarted(String text) {
         currentStep = text;
         stallReason = "";
@@ -66,19 +79,33 @@ public final class ProgressMeter {
 
     public void stepDone() {
         stepsDone++;
+        slotsBeforeStep = slotsDone;
         currentStep = "";
         stallReason = "";
         publish();
     }
 
-    /// Counts slots that turned out to have been moved already.
-    public void slotsSkipped(int count) {
-        slotsDone = Math.min(slotsTotal, slotsDone + count);
+    /// {@return how many slots of the present step are counted as moved}
+    public int slotsOfStep() {
+        return slotsDone - slotsBeforeStep;
+    }
+
+    /// Records how many slots of the present step the target has, according to the nodes.
+    public void slotsFound(int count) {
+        slotsDone = Math.min(slotsTotal, slotsBeforeStep + count);
         publish();
     }
 
+    /// Counts keys that an earlier run has moved without saving their number.
+    public void keysFound(long count) {
+        keysDone += count;
+        keysTotal = Math.max(keysTotal, keysDone);
+        publish();
+    }
+
+    /// Records how many keys the present step has yet to move.
     public void keysExpected(long count) {
-        keysTotal += count;
+        keysTotal = keysDone + count;
         publish();
     }
 

@@ -12,6 +12,7 @@ import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.Reply;
 import dev.dunlin.controlplane.workflow.journal.BackoffLimits;
 import dev.dunlin.controlplane.workflow.journal.Failure;
+import dev.dunlin.controlplane.workflow.journal.Progress;
 import dev.dunlin.controlplane.workflow.journal.WorkflowStore;
 import dev.dunlin.controlplane.workflow.known.KnownNodes;
 import dev.dunlin.controlplane.workflow.plan.Preconditions;
@@ -104,7 +105,7 @@ public record StepContext(
     /// Waits for as long as the workflow is paused, and throws if it is cancelled. Call it only where no slot is open.
     public void awaitResumed() throws Failure.StepCancelled, InterruptedException {
         if (paused.getAsBoolean()) {
-            meter.stalled("paused");
+            meter.stalled(Progress.PAUSED);
             while (paused.getAsBoolean()) {
                 pause(retry.poll());
             }

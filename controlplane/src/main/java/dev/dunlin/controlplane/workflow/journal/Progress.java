@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane.workflow.journal;
 
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.controlplane.workflow.plan.Plan;
 import org.jspecify.annotations.Nullable;
 
 /// How far a workflow has got.
@@ -24,13 +25,33 @@ public record Progress(
         @Nullable Eta eta,
         String stallReason,
         @Nullable HostPort toRestart) {
+    /// The `stallReason` of a workflow that has stopped for a pause.
+    public static final String PAUSED = "paused";
+
     /// The estimated time that is left, in seconds. The real time is probably between `low` and
     /// `high`.
     public record Eta(double seconds, double low, double high) {}
 
     /// {@return the progress of a workflow that has done `stepsDone` steps and is idle}
-    public static Progress idle(int stepsDone, int stepsTotal, int slotsDone, int slotsTotal) {
+    ///
+    /// @param moved may be older than the last of these steps
+    public static Progress idle(Plan plan, int stepsDone, Moved moved) {
         return new Progress(
-                stepsDone, stepsTotal, "", slotsDone, slotsTotal, 0, 0, 0, 0, null, "", null);
+                stepsDone,
+                plan.steps().size(),
+                "",
+                Math.max(moved.slots(), plan.slotsBefore(stepsDone)),
+                plan.slotsToMove(),
+                moved.keys(),
+                moved.keysTotal(),
+                0,
+                0,
+                null,
+                "",
+                null);
+    }
+
+    public Moved moved() {
+        return new Moved(slotsDone, keysDone, keysTotal);
     }
 }

@@ -86,7 +86,7 @@ public final class Workflow {
                         createdMs,
                         0,
                         0,
-                        Progress.idle(0, plan.steps().size(), 0, plan.slotsToMove()),
+                        Progress.idle(plan, 0, Moved.NOTHING),
                         null,
                         order.slotsPerSecondMax(),
                         false,

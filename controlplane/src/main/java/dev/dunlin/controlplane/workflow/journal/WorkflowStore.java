@@ -45,6 +45,9 @@ import org.slf4j.LoggerFactory;
 /// A record is on disk (fsync) when [#append] returns. A crash can cut off only the last line. Such
 /// a line is dropped: what it says had not been promised to anyone, and each step can be run again.
 ///
+/// What a workflow has [Moved] is in a file beside its journal, such as `wf-000007.progress`, because it changes every second, and because an earlier
+/// release could not read a new kind of record.
+///
 /// Thread: any; one process at a time holds the directory by a lock file.
 public final class WorkflowStore implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(WorkflowStore.class);
@@ -54,6 +57,7 @@ public final class WorkflowStore implements Closeable {
 
     private static final String PREFIX = "wf-";
     private static final String SUFFIX = ".journal";
+    private static final String PROGRESS_SUFFIX = ".progress";
     private static final int CRC_CHARS = 8;
     private static final Pattern RECORD = Pattern.compile("[0-9a-f]{8} \\{\"record\":");
 
@@ -199,6 +203,10 @@ public final class WorkflowStore implements Closeable {
         byte[] line = (crc(json) + " " + json + "\n").getBytes(StandardCharsets.UTF_8);
         Path file = directory.resolve(id + SUFFIX);
         boolean fresh = !Files.exists(file);
+        if (fresh) {
+            // An operator may have moved away a damaged journal with this id.
+            Files.deleteIfExists(directory.resolve(id + PROGRESS_SUFFIX));
+        }
         try (var channel = DataFiles.open(file, StandardOpenOption.READ)) {
             channel.position(endOfLastLine(channel));
             channel.truncate(channel.position());
@@ -229,8 +237,32 @@ public final class WorkflowStore implements Closeable {
         return 0;
     }
 
+    public void saveMoved(String id, Moved moved) throws IOException {
+        AtomicFile.replace(
+                directory.resolve(id + PROGRESS_SUFFIX),
+                JournalCodec.write(moved).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// {@return what was saved last} The file only informs people, so a workflow can do without it.
+    public Moved moved(String id) {
+        Path file = directory.resolve(id + PROGRESS_SUFFIX);
+        try {
+            return Files.exists(file)
+                    ? Objects.requireNonNullElse(
+                            JournalCodec.read(Files.readString(file), Moved.class), Moved.NOTHING)
+                    : Moved.NOTHING;
+        } catch (IOException e) {
+            LOG.warn(
+                    "progress of a workflow cannot be read file={} reason=\"{}\"",
+                    file,
+                    e.toString());
+            return Moved.NOTHING;
+        }
+    }
+
     /// Deletes the journal of a workflow that has ended.
     public void delete(String id) throws IOException {
+        Files.deleteIfExists(directory.resolve(id + PROGRESS_SUFFIX));
         Files.deleteIfExists(directory.resolve(id + SUFFIX));
     }
 

@@ -102,7 +102,7 @@ final class AtomicMigration {
         }
     }
 
-    private static SlotSet first(SlotSet slots, int count) {
+    static SlotSet first(SlotSet slots, int count) {
         var first = SlotSet.builder();
         int slot = slots.next(0);
         for (int i = 0; i < count && slot >= 0; i++) {

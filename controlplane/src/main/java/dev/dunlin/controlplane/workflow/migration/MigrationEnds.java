@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.workflow.migration;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeFlags;
@@ -17,11 +18,13 @@ import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
 import dev.dunlin.controlplane.workflow.context.StepContext;
 import dev.dunlin.controlplane.workflow.journal.Failure;
+import dev.dunlin.controlplane.workflow.plan.Refused;
 import dev.dunlin.controlplane.workflow.plan.ShardRef;
 import dev.dunlin.controlplane.workflow.plan.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The two primaries between which a step migrates slots, as of the latest [#refresh]. A failover may replace either of them.
@@ -181,7 +184,15 @@ final class MigrationEnds {
     }
 
     private ClusterNode leader(Topology topology, ShardRef shard, String name)
-            throws NodeException {
+            throws NodeException, Failure.StepFailed {
+        Optional<String> dissolved = shard.dissolved(topology, name);
+        if (dissolved.isPresent()) {
+            throw new Failure.StepFailed(
+                    Refused.Code.STALE_PLAN.name(),
+                    dissolved.get() + " since the plan was made, so it cannot take slots",
+                    "the steps before it are done",
+                    Advice.of(clusterctl("status"), " (then make a new plan)"));
+        }
         var leader = shard.leader(topology);
         if (leader.isEmpty()) {
             throw new NodeException(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.migration;
 
+import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.nodeclient.NodeException;
@@ -35,9 +36,31 @@ public final class SlotMigration {
         this.ends = new MigrationEnds(context, step, rateLimit);
     }
 
+    /// Counts what an earlier run of this step has moved since it last saved its progress. It changes nothing on the nodes.
+    public static void recount(StepContext context, Step.MigrateSlots step) {
+        try {
+            ClusterNode target = step.target().leader(context.snapshot().topology()).orElse(null);
+            if (target == null || target.address() == null) {
+                return;
+            }
+            SlotSet arrived = target.slots().intersect(step.slots());
+            // Slots move in ascending order.
+            SlotSet uncounted =
+                    arrived.minus(AtomicMigration.first(arrived, context.meter().slotsOfStep()));
+            long keys =
+                    uncounted.isEmpty()
+                            ? 0
+                            : context.client().countKeys(target.address(), uncounted);
+            context.meter().slotsFound(arrived.count());
+            context.meter().keysFound(keys);
+        } catch (NodeException e) {
+            LOG.info("migrated slots not counted again reason=\"{}\"", e.text());
+        }
+    }
+
     public void run() throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
         Sorted slots = sort();
-        context.meter().slotsSkipped(slots.done.count());
+        context.meter().slotsFound(slots.done.count());
         SlotSet pending = slots.pending();
         retrying(
                 step.slots().next(0),
@@ -109,7 +132,7 @@ public final class SlotMigration {
             }
             // More may have arrived than is known, and either end may have changed.
             slots = sort();
-            context.meter().slotsSkipped(slots.done.minus(counted).count());
+            context.meter().slotsFound(slots.done.count());
         }
         return slots;
     }
@@ -135,8 +158,7 @@ public final class SlotMigration {
                 boolean waited = AtomicMigration.awaitFinalOwners(context, step);
                 SlotSet before = slots.done;
                 slots = sort();
-                context.meter()
-                        .slotsSkipped(slots.done.minus(before).minus(atomic.arrived()).count());
+                context.meter().slotsFound(slots.done.count());
                 if (!slots.done.minus(before).isEmpty()) {
                     failures.progressed();
                 } else if (!slots.unmoved().isEmpty()) {

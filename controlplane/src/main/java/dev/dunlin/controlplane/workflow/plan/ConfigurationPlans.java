@@ -65,49 +65,6 @@ public record ConfigurationPlans(KnownNodes known, ClusterSnapshot snapshot) {
         return plan.withSteps(steps);
     }
 
-    /// {@return the plan, in which the nodes of a shard that gives away all slots keep their roles}
-    ///
-    /// Otherwise they would each copy the data of another shard, and further moves to that shard would have to wait for them. The step
-    /// after the plan's last move must wait until all nodes agree.
-    public Plan keepingRoles(Plan plan) throws Refused {
-        var emptied =
-                plan.shards().stream()
-                        .filter(shard -> shard.slotsBefore() > 0 && shard.slotsAfter() == 0)
-                        .flatMap(shard ->
-                                snapshot
-                                        .topology()
-                                        .shardOf(
-                                                snapshot.topology()
-                                                        .node(shard.primary())
-                                                        .orElseThrow())
-                                        .stream())
-                        .toList();
-        Map<HostPort, NodeConfiguration> configurations =
-                known.configurations(snapshot.answering(emptied::contains));
-        var setting = new ConfigItem(ConfigItem.Kind.SETTING, Step.AllowReplicaMigration.NAME);
-        List<Step.Member> nodes =
-                SlotChanges.members(
-                        emptied.stream()
-                                .filter(node ->
-                                        Optional.ofNullable(node.address())
-                                                .map(configurations::get)
-                                                .filter(own ->
-                                                        "yes".equals(own.values().get(setting)))
-                                                .isPresent())
-                                .toList());
-        if (nodes.isEmpty()) {
-            return plan;
-        }
-        var steps = new ArrayList<>(plan.steps());
-        steps.add(
-                steps.lastIndexOf(plan.moves().getLast()) + 2,
-                new Step.AllowReplicaMigration(nodes, true));
-        steps.add(
-                steps.indexOf(plan.moves().getFirst()),
-                new Step.AllowReplicaMigration(nodes, false));
-        return plan.withSteps(steps);
-    }
-
     /// {@return a warning for each joining node that cannot store the cluster's stored configuration}
     public List<String> cannotStore(List<NodeProbe> joining) {
         // The first version of a cluster without replicas says only that, and no node needs it.

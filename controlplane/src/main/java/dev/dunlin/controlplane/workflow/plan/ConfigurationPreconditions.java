@@ -59,8 +59,8 @@ public record ConfigurationPreconditions(
                             + (StoredConfiguration.BYTES_MAX >> 20)
                             + " MiB",
                     Advice.of(
-                            clusterctl("call --primaries --stdin FUNCTION LOAD REPLACE"),
-                            " <FILE (for a large library)"));
+                            "to load a large library without storing it, pipe its file into ",
+                            clusterctl("call --primaries --stdin FUNCTION LOAD REPLACE")));
         }
         BusSecretPlans.requireAllCanTake(snapshot, before, next);
         var failures = new TreeMap<HostPort, NodeException>();
@@ -172,6 +172,18 @@ public record ConfigurationPreconditions(
     public String withoutQuorum(Collection<HostPort> reached) {
         return "a change needs a majority of the nodes, and there is no answer from "
                 + ItemText.nodes(away(reached).stream().map(ClusterNode::name).toList());
+    }
+
+    /// {@return the refusal of a plan that was made for another version}
+    public static Refused stale(long versionBefore, long versionNow) {
+        return new Refused(
+                Refused.Code.STALE_PLAN,
+                "the stored configuration has changed since the plan was made (it had version "
+                        + versionBefore
+                        + ", it has version "
+                        + versionNow
+                        + ")",
+                Advice.of(clusterctl("config get --all"), " (then make a new plan)"));
     }
 
     public static Refused refusal(NodeException e) {

@@ -1,17 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
-import dev.dunlin.base.cluster.ClusterNode;
-import dev.dunlin.base.cluster.NodeId;
-import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.topology.Durability;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Objects;
 
 /// Takes a `min-copies` of 2 that nobody has chosen back to 1, when a plan leaves a shard fewer than two replicas (ADR 129). The shard
 /// would otherwise refuse writes whenever one of its nodes is down.
@@ -61,37 +55,8 @@ public record DefaultCopies(ClusterSnapshot snapshot, boolean applies) {
 
     /// {@return whether a shard with slots is too small after the plan, which takes a node from it or gives it its first slots}
     private boolean leavesSmallShard(Plan plan) {
-        Topology topology = snapshot.topology();
-        var shardOf = new HashMap<NodeId, NodeId>();
-        var slots = new HashMap<NodeId, Integer>();
-        for (ClusterNode node : topology.nodes()) {
-            shardOf.put(node.id(), Objects.requireNonNullElse(node.primary(), node.id()));
-            slots.put(node.id(), node.slots().count());
-        }
-        var before = new HashMap<NodeId, Integer>();
-        topology.primaries().stream()
-                .filter(primary -> !primary.slots().isEmpty())
-                .forEach(primary -> before.put(primary.id(), topology.shardOf(primary).size()));
-        plan.shards().forEach(change -> slots.put(change.primary(), change.slotsAfter()));
-        for (Step step : plan.steps()) {
-            switch (step) {
-                case Step.JoinNodes join ->
-                        join.nodes().forEach(node -> shardOf.put(node.id(), node.id()));
-                case Step.AttachReplica attach ->
-                        shardOf.put(
-                                attach.replica().id(),
-                                shardOf.getOrDefault(attach.primary().id(), attach.primary().id()));
-                case Step.ForgetNode forget -> shardOf.remove(forget.node().id());
-                default -> {}
-            }
-        }
-        return shardOf.values().stream()
-                .distinct()
-                .anyMatch(shard -> {
-                    int nodes = Collections.frequency(shardOf.values(), shard);
-                    return slots.getOrDefault(shard, 0) > 0
-                            && Durability.defaultCopies(nodes) < RAISED
-                            && nodes < before.getOrDefault(shard, Integer.MAX_VALUE);
-                });
+        return ShardSize.after(plan, snapshot.topology()).stream()
+                .anyMatch(shard ->
+                        shard.isNewOrSmaller() && Durability.defaultCopies(shard.nodes()) < RAISED);
     }
 }

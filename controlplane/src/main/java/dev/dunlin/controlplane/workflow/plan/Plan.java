@@ -13,6 +13,7 @@ import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.workflow.known.JournalCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// @param copies what the nodes have of the shards that a recovery starts; null in an older journal
 /// @param cluster the one that it was made for; null for a creation, and if the cluster had no identity
 /// @param advice the typed form of the warnings; null in an older journal
+/// @param subject the workflow that a migration undoes, or the names of the items in a change of the configuration; otherwise empty, and null
+///     in an older journal
 public record Plan(
         Kind kind,
         String fingerprint,
@@ -44,7 +47,8 @@ public record Plan(
         @Nullable Metric metric,
         List<Copy> copies,
         @Nullable ClusterIdentity cluster,
-        List<String> advice) {
+        List<String> advice,
+        String subject) {
     // Rough rates of atomic slot migration on a small machine. ProgressMeter measures the real
     // ones.
     private static final double SECONDS_PER_MOVE = 0.5;
@@ -58,6 +62,7 @@ public record Plan(
         warnings = List.copyOf(warnings);
         advice = List.copyOf(Objects.requireNonNullElse(advice, List.of()));
         copies = List.copyOf(Objects.requireNonNullElse(copies, List.of()));
+        subject = Objects.requireNonNullElse(subject, "");
     }
 
     /// The kind of change.
@@ -134,7 +139,8 @@ public record Plan(
                 null,
                 List.of(),
                 null,
-                AdviceCodec.encodeAll(typed));
+                AdviceCodec.encodeAll(typed),
+                "");
     }
 
     /// {@return the same plan with other steps, and so with another hash}
@@ -142,7 +148,8 @@ public record Plan(
         return of(kind, fingerprint, changed, shards, typedWarnings(), keysToMove)
                 .withLoad(metric, keysToMove, bytesToMove)
                 .withCopies(copies)
-                .madeFor(cluster);
+                .madeFor(cluster)
+                .about(subject);
     }
 
     /// {@return this plan with the steps of `part` at its end}
@@ -155,7 +162,8 @@ public record Plan(
         return with(
                 Stream.concat(typedWarnings().stream(), more.stream().map(Advice::of)).toList(),
                 copies,
-                cluster);
+                cluster,
+                subject);
     }
 
     public List<Advice> typedWarnings() {
@@ -163,7 +171,7 @@ public record Plan(
     }
 
     public Plan withCopies(List<Copy> found) {
-        return with(typedWarnings(), found, cluster);
+        return with(typedWarnings(), found, cluster, subject);
     }
 
     public Plan withLoad(@Nullable Metric balanced, long keys, long bytes) {
@@ -179,15 +187,24 @@ public record Plan(
                 balanced,
                 copies,
                 cluster,
-                advice);
+                advice,
+                subject);
     }
 
     public Plan madeFor(@Nullable ClusterIdentity identity) {
-        return with(typedWarnings(), copies, identity);
+        return with(typedWarnings(), copies, identity, subject);
+    }
+
+    /// {@return the same plan with this `subject`}
+    public Plan about(String what) {
+        return with(typedWarnings(), copies, cluster, what);
     }
 
     private Plan with(
-            List<Advice> allWarnings, List<Copy> found, @Nullable ClusterIdentity identity) {
+            List<Advice> allWarnings,
+            List<Copy> found,
+            @Nullable ClusterIdentity identity,
+            String about) {
         return new Plan(
                 kind,
                 fingerprint,
@@ -200,7 +217,8 @@ public record Plan(
                 metric,
                 found,
                 identity,
-                AdviceCodec.encodeAll(allWarnings));
+                AdviceCodec.encodeAll(allWarnings),
+                about);
     }
 
     /// {@return a sentence that says so, if `now` is another cluster than the one that the plan was made for}
@@ -246,7 +264,39 @@ public record Plan(
     }
 
     public int slotsToMove() {
-        return moves().stream().mapToInt(move -> move.slots().count()).sum();
+        return slotsBefore(steps.size());
+    }
+
+    /// {@return how many slots the steps before the one with this index move}
+    public int slotsBefore(int index) {
+        return steps.subList(0, index).stream()
+                .mapToInt(step -> step instanceof Step.MigrateSlots move ? move.slots().count() : 0)
+                .sum();
+    }
+
+    /// {@return the id of the workflow that it undoes, or empty}
+    public String undoes() {
+        return kind == Kind.MIGRATE_SLOTS ? subject : "";
+    }
+
+    /// {@return how a history names it, such as `undo wf-000003` or `change setting maxmemory`} It contains no value.
+    public String title() {
+        return subject.isEmpty()
+                ? kind.name().toLowerCase(Locale.ROOT).replace('_', ' ')
+                : (undoes().isEmpty() ? "change " : "undo ") + subject;
+    }
+
+    /// {@return the nodes that earlier steps keep from changing their role when the step with this index begins}
+    public List<Step.Member> keepingRolesAt(int index) {
+        List<Step.Member> kept = List.of();
+        for (Step step : steps.subList(0, index)) {
+            if (step
+                    instanceof
+                    Step.AllowReplicaMigration(List<Step.Member> nodes, boolean allowed)) {
+                kept = allowed ? List.of() : nodes;
+            }
+        }
+        return kept;
     }
 
     /// {@return the nodes that all others know to be lost when the step with this index begins}

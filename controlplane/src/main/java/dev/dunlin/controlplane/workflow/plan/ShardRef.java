@@ -43,7 +43,25 @@ public record ShardRef(NodeId primary, List<NodeId> members) {
                                 .thenComparingInt(node -> members.indexOf(node.id())));
     }
 
-    /// {@return what the leader says about the shard, or null if no leader answers}
+    /// {@return a sentence that says so, if all members have left the cluster or follow another primary} Waiting for a leader cannot help then.
+    ///
+    /// @param name how the plan calls the shard
+    public Optional<String> dissolved(Topology topology, String name) {
+        List<ClusterNode> left =
+                members.stream().flatMap(id -> topology.node(id).stream()).toList();
+        if (left.isEmpty()) {
+            return Optional.of(name + " has left the cluster");
+        }
+        if (left.stream()
+                .anyMatch(node -> node.primary() == null || members.contains(node.primary()))) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(left.getFirst().primary())
+                .flatMap(topology::node)
+                .map(primary ->
+                        left.getFirst().name() + " has become a replica of " + primary.name());
+    }
+
     /// {@return the shard, or null while it has no primary that answers}
     public @Nullable ShardDurability durability(ClusterSnapshot snapshot) {
         return leader(snapshot.topology())

@@ -38,9 +38,13 @@ public final class Undo {
                     source.orElseThrow(() ->
                             new Refused(
                                     Refused.Code.PRECONDITION,
-                                    "the shard of "
-                                            + move.sourceName()
-                                            + " has no primary that is up, so slots cannot go back to it",
+                                    move.source()
+                                                    .dissolved(topology, move.sourceName())
+                                                    .orElse(
+                                                            "the shard of "
+                                                                    + move.sourceName()
+                                                                    + " has no primary that is up")
+                                            + ", so slots cannot go back to it",
                                     clusterctl("status")));
             moves.add(new PlannedMigration(target.orElseThrow().id(), origin.id(), moved));
         }
@@ -55,12 +59,13 @@ public final class Undo {
                                 "not moved back, because their shard is down or they have moved again: slots "
                                         + elsewhere);
         return Plan.of(
-                Plan.Kind.MIGRATE_SLOTS,
-                topology.fingerprint(),
-                steps,
-                SlotChanges.table(topology, moves),
-                warnings,
-                0);
+                        Plan.Kind.MIGRATE_SLOTS,
+                        topology.fingerprint(),
+                        steps,
+                        SlotChanges.table(topology, moves),
+                        warnings,
+                        0)
+                .about(workflowId);
     }
 
     private static SlotSet slots(Optional<ClusterNode> node) {

@@ -266,15 +266,12 @@ final class ConfigurationSteps {
             return null;
         }
         if (!newest.equals(before)) {
+            Refused stale = ConfigurationPreconditions.stale(before.version(), newest.version());
             throw new Failure.StepFailed(
-                    "STALE_PLAN",
-                    "the stored configuration has changed since the plan was made (it had version "
-                            + before.version()
-                            + ", it has version "
-                            + newest.version()
-                            + ")",
+                    stale.code().name(),
+                    stale.text(),
                     "the cluster keeps version " + newest.version(),
-                    Advice.of(clusterctl("config get --all"), " (then run the command again)"));
+                    stale.advice());
         }
         try {
             preconditions.requireAllCanStore();

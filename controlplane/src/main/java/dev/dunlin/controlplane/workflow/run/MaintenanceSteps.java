@@ -4,11 +4,13 @@ package dev.dunlin.controlplane.workflow.run;
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.base.advice.Advice;
+import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.workflow.context.StepContext;
 import dev.dunlin.controlplane.workflow.journal.Failure;
 import dev.dunlin.controlplane.workflow.plan.Step;
 import java.io.IOException;
+import java.util.List;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +27,8 @@ final class MaintenanceSteps {
 
     /// How much longer than that the step waits at most, because some clients never refresh their slot map.
     private static final long PATIENCE_NS = 15_000_000_000L;
+
+    private static final int DIRECTIVE_ATTEMPTS_MAX = 2;
 
     private MaintenanceSteps() {}
 
@@ -83,20 +87,34 @@ final class MaintenanceSteps {
         }
     }
 
-    /// A node that refuses this only changes its role afterwards, so the workflow goes on.
     static void allowReplicaMigration(StepContext context, Step.AllowReplicaMigration step) {
-        for (Step.Member node : step.nodes()) {
-            try {
-                context.client()
-                        .setDirective(
-                                node.address(),
-                                Step.AllowReplicaMigration.NAME,
-                                step.allowed() ? "yes" : "no");
-            } catch (NodeException e) {
-                LOG.warn(
-                        "directive not set name={} reason=\"{}\"",
-                        Step.AllowReplicaMigration.NAME,
-                        e.text());
+        keepRoles(context, step.nodes(), !step.allowed());
+    }
+
+    /// Sets [Step.AllowReplicaMigration#NAME] to `no` if `keep` is true, and otherwise to `yes`. A node that refuses this only changes its role
+    /// afterwards, so the workflow goes on.
+    static void keepRoles(StepContext context, List<Step.Member> nodes, boolean keep) {
+        for (Step.Member node : nodes) {
+            boolean again = true;
+            for (int attempt = 1; again; attempt++) {
+                try {
+                    ClusterNode _ = StepRunner.self(context, node);
+                    context.client()
+                            .setDirective(
+                                    node.address(),
+                                    Step.AllowReplicaMigration.NAME,
+                                    keep ? "no" : "yes");
+                    again = false;
+                } catch (NodeException | Failure.StepFailed e) {
+                    again =
+                            e instanceof NodeException failure
+                                    && failure.isTransient()
+                                    && attempt < DIRECTIVE_ATTEMPTS_MAX;
+                    LOG.warn(
+                            "directive not set name={} reason=\"{}\"",
+                            Step.AllowReplicaMigration.NAME,
+                            e.getMessage());
+                }
             }
         }
     }

@@ -15,6 +15,7 @@ import dev.dunlin.controlplane.workflow.journal.Progress;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
 import dev.dunlin.controlplane.workflow.journal.WorkflowStore;
 import dev.dunlin.controlplane.workflow.known.KnownNodes;
+import dev.dunlin.controlplane.workflow.migration.SlotMigration;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import dev.dunlin.controlplane.workflow.plan.Step;
@@ -87,8 +88,7 @@ public final class WorkflowRunner implements AutoCloseable {
         running().forEach(status -> interrupted.add(status.id()));
     }
 
-    private static Workflow replay(String id, List<WorkflowStore.Entry> entries)
-            throws IOException {
+    private Workflow replay(String id, List<WorkflowStore.Entry> entries) throws IOException {
         if (!(entries.getFirst() instanceof WorkflowStore.Entry.Started started)) {
             throw new IOException("the journal of " + id + " does not begin with its plan");
         }
@@ -115,20 +115,8 @@ public final class WorkflowRunner implements AutoCloseable {
                         throw new IOException("the journal of " + id + " begins twice");
             }
         }
-        int done = workflow.status().stepsDone();
-        workflow.progress(
-                Progress.idle(done, plan.steps().size(), slotsIn(plan, done), plan.slotsToMove()));
+        workflow.progress(Progress.idle(plan, workflow.status().stepsDone(), store.moved(id)));
         return workflow;
-    }
-
-    private static int slotsIn(Plan plan, int steps) {
-        int slots = 0;
-        for (Step step : plan.steps().subList(0, steps)) {
-            if (step instanceof Step.MigrateSlots move) {
-                slots += move.slots().count();
-            }
-        }
-        return slots;
     }
 
     /// Calls `changed` whenever a workflow starts or changes its state. It must return quickly, and must not call the runner.
@@ -157,13 +145,15 @@ public final class WorkflowRunner implements AutoCloseable {
     /// Resumes nothing. Each unfinished workflow shows how to continue it.
     public synchronized void leaveInterrupted() {
         for (String id : interrupted) {
-            meterOf(Objects.requireNonNull(workflows.get(id)))
+            Workflow workflow = Objects.requireNonNull(workflows.get(id));
+            meterOf(workflow, workflow::progress)
                     .stalled("it was interrupted; " + howToContinue(id).text());
         }
     }
 
     private static Advice howToContinue(String id) {
-        return Advice.of(clusterctl("workflow resume", id), " (or cancel)");
+        return Advice.of(
+                clusterctl("workflow resume", id), " (or ", clusterctl("workflow cancel", id), ")");
     }
 
     /// {@return the workflow that runs this plan, already under way}
@@ -295,10 +285,25 @@ public final class WorkflowRunner implements AutoCloseable {
                             + "; only a failed or cancelled workflow can be retried",
                     clusterctl("workflow show", id));
         }
+        requireNotUndone(workflow.status());
         requireRoomFor(workflow.status().plan().kind());
         change(workflow, Workflow.State.RUNNING, null);
         run(workflow, true);
         return workflow;
+    }
+
+    /// A retry would skip the migrations that were done, and so would succeed without their slots.
+    private void requireNotUndone(Workflow.Status status) throws Refused {
+        for (Workflow.Status other : list(Integer.MAX_VALUE)) {
+            if (other.plan().undoes().equals(status.id())
+                    && other.progress().slotsDone() > 0
+                    && status.plan().slotsBefore(status.stepsDone()) > 0) {
+                throw new Refused(
+                        Refused.Code.STALE_PLAN,
+                        "workflow " + status.id() + " was undone by " + other.id(),
+                        "run its command again to plan for the cluster as it is now");
+            }
+        }
     }
 
     public synchronized Workflow require(String id) throws Refused {
@@ -403,23 +408,21 @@ public final class WorkflowRunner implements AutoCloseable {
         threads.remove(id);
     }
 
-    private static ProgressMeter meterOf(Workflow workflow) {
+    private static ProgressMeter meterOf(Workflow workflow, Consumer<Progress> publish) {
         var status = workflow.status();
         var plan = status.plan();
         var meter =
                 new ProgressMeter(
-                        status.stepsDone(),
-                        plan.steps().size(),
-                        plan.slotsToMove(),
-                        workflow::progress);
-        meter.slotsSkipped(slotsIn(plan, status.stepsDone()));
+                        status.stepsDone(), plan.steps().size(), plan.slotsToMove(), publish);
+        meter.restore(status.progress().moved(), plan.slotsBefore(status.stepsDone()));
         return meter;
     }
 
     private void runSteps(Workflow workflow, boolean stored) {
         var status = workflow.status();
         var plan = status.plan();
-        ProgressMeter meter = meterOf(workflow);
+        var saver = new ProgressSaver(store, pacer, workflow);
+        ProgressMeter meter = meterOf(workflow, saver::publish);
         var context =
                 new StepContext(
                         client,
@@ -437,25 +440,35 @@ public final class WorkflowRunner implements AutoCloseable {
         boolean waits = !status.order().noWaitWarmUp();
         try {
             for (int i = status.stepsDone(); i < plan.steps().size(); i++) {
-                context.awaitResumed();
-                if (stored && i == status.stepsDone()) {
-                    requireSameCluster(context, plan);
-                }
                 Step step = plan.steps().get(i);
+                boolean continues = stored && i == status.stepsDone();
+                if (continues && step instanceof Step.MigrateSlots move) {
+                    // A workflow that is paused or cancelled gets no further than the next line.
+                    SlotMigration.recount(context, move);
+                }
+                context.awaitResumed();
+                if (continues) {
+                    requireSameCluster(context, plan);
+                    MaintenanceSteps.keepRoles(context, plan.keepingRolesAt(i), true);
+                }
                 meter.stepStarted(step.text());
                 WarmUpWait.beforeStep(context, waits ? WarmNodes.before(plan, i) : List.of());
                 StepRunner.run(context, step, plan.lostBefore(i));
                 WarmUpWait.afterStep(context, waits ? WarmNodes.after(plan, i) : List.of());
+                saver.flush();
                 store.append(status.id(), new WorkflowStore.Entry.StepDone(i, pacer.nowMs()));
                 meter.stepDone();
                 workflow.stepDone(i + 1);
             }
             end(workflow, Workflow.State.SUCCEEDED, null);
         } catch (Failure.StepCancelled _) {
+            giveUp(workflow, context, saver);
             end(workflow, Workflow.State.CANCELLED, null);
         } catch (Failure.StepFailed e) {
+            giveUp(workflow, context, saver);
             end(workflow, Workflow.State.FAILED, e.failure().of(status.id()));
         } catch (InterruptedException _) {
+            saver.flushAfterInterrupt();
             LOG.info("workflow interrupted, it resumes at the next start id={}", status.id());
         } catch (IOException e) {
             LOG.error("workflow stopped: journal cannot be written id={}", status.id(), e);
@@ -470,6 +483,14 @@ public final class WorkflowRunner implements AutoCloseable {
                             "unknown; the steps done so far are in the journal",
                             clusterctl("check")));
         }
+    }
+
+    /// A workflow that ends early may never be retried, so it leaves no directive changed that it had set only for its own duration.
+    private static void giveUp(Workflow workflow, StepContext context, ProgressSaver saver) {
+        saver.flush();
+        Workflow.Status status = workflow.status();
+        MaintenanceSteps.keepRoles(
+                context, status.plan().keepingRolesAt(status.stepsDone()), false);
     }
 
     private static void requireSameCluster(StepContext context, Plan plan)
