@@ -118,15 +118,24 @@ export async function rebalance(tab) {
 export async function changeSetting(tab) {
   const { page } = tab;
   await tab.go('Settings');
+  await page.getByLabel('Setting', { exact: true }).fill('maxmemory');
+  await tab.button('Set everywhere…').click();
+  await tab.see('The setting maxmemory needs a value');
+  await page.locator('.command', { hasText: /^clusterctl config unset maxmemory$/ }).waitFor();
+  assert.match(tab.errors.pop() ?? '', /400/);
   await page.getByLabel('Setting', { exact: true }).fill('maxmemory-policy');
   await page.getByLabel('Value').fill('allkeys-lru');
   await tab.button('Set everywhere…').click();
   await tab.button('Approve…').click();
   await tab.button('Start').click();
-  await page.getByRole('row').filter({ hasText: 'Change configuration' }).getByText('Succeeded').waitFor();
+  await page.getByRole('row').filter({ hasText: 'Change setting maxmemory-policy' }).getByText('Succeeded').waitFor();
   await tab.go('Settings');
   await page.getByRole('row').filter({ hasText: 'allkeys-lru' }).getByText('on 6 nodes').waitFor();
-  await page.getByRole('row').filter({ hasText: 'slowlog-log-slower-than' }).getByText('Drift').waitFor();
+  await page
+    .getByRole('row')
+    .filter({ hasText: 'slowlog-log-slower-than' })
+    .getByText(/^.?Drift$/)
+    .waitFor();
   await tab.check('settings');
 }
 

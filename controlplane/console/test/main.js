@@ -5,6 +5,7 @@ import { parseArgs } from 'node:util';
 import { chromium } from 'playwright-core';
 import { Cluster } from './cluster.js';
 import { measureCost } from './cost.js';
+import { flows } from './flows.js';
 import { freezePrimary } from './freeze.js';
 import { incident } from './incident.js';
 import { thousandNodes } from './large.js';
@@ -47,6 +48,7 @@ try {
   await thousandNodes(await Tab.open(browser), cluster.url);
   await incident(await Tab.open(browser, values.pictures), cluster.url);
   await stalls(await Tab.open(browser, values.pictures), cluster.url);
+  await flows(await Tab.open(browser), cluster.url);
   if (values.cost) await measureCost(tab, cluster);
   await freezePrimary(tab, cluster);
   await loseProcesses(tab, cluster);

@@ -38,5 +38,5 @@ export async function serve(replies, filesUrl) {
     server.closeAllConnections();
     server.close();
   };
-  return { url: `http://127.0.0.1:${port}`, requests, close };
+  return { url: `http://127.0.0.1:${port}`, requests, close, disconnect: () => server.closeAllConnections() };
 }

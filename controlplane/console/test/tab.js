@@ -4,6 +4,9 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import axe from 'axe-core';
 
+/** A program and its arguments, in which a shell finds no syntax. */
+const SHELL_LINE = /^(clusterctl|redis-cli|helm)( ([\w@%+=:,./-]|'[^']*'|\\'|\$(?='))+)+$/;
+
 export class Tab {
   /** @type {string[]} */
   errors = [];
@@ -61,6 +64,8 @@ export class Tab {
     }
     assert.deepEqual(this.errors, [], name);
     assert.equal(await page.locator('main img').count(), 0, 'a name has become markup');
+    for (const line of await page.locator('.command').allTextContents())
+      assert.match(line, SHELL_LINE, `${name}: a box with more than a command`);
     console.log(`ok ${name}`);
   }
 }

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // The dialog that asks before every change.
+import { ApiError } from './api.js';
 import { h, render } from './dom.js';
 import { capital, clusterLabel } from './format.js';
-import { load, state } from './state.js';
+import { changes, load, state } from './state.js';
 import { commandLine, failure, form, notice } from './widgets.js';
 
 /** The page behind the dialog has all of them. */
 const WARNINGS_MAX = 5;
+/** A control plane forgets its plans when it restarts. */
+const OUTDATED_PLAN = ['STALE_PLAN', 'NOT_FOUND'];
 
 /**
  * @param {object} question
@@ -18,11 +21,15 @@ const WARNINGS_MAX = 5;
  * @param {() => Child} [question.fields]
  * @param {(value: (name: string) => string) => string} question.line the clusterctl line for what has been typed
  * @param {(value: (name: string) => string) => Promise<unknown>} question.run
+ * @param {() => void} [question.replan] offered in place of `run` once that was refused for an outdated plan
  */
-export function confirmChange({ title, text, verb, warnings, consent, fields, line, run }) {
-  const dialog = /** @type {HTMLDialogElement} */ (
-    h('dialog', { 'aria-labelledby': 'question', oninput: draw, onclose: () => dialog.remove() })
-  );
+export function confirmChange({ title, text, verb, warnings, consent, fields, line, run, replan }) {
+  const closed = new AbortController();
+  const onclose = () => {
+    closed.abort();
+    dialog.remove();
+  };
+  const dialog = /** @type {HTMLDialogElement} */ (h('dialog', { 'aria-labelledby': 'question', oninput: draw, onclose }));
   /** @type {Loaded<unknown>} */
   const result = {};
   let busy = false;
@@ -39,7 +46,13 @@ export function confirmChange({ title, text, verb, warnings, consent, fields, li
     else dialog.close();
   }
 
+  function planAgain() {
+    dialog.close();
+    replan?.();
+  }
+
   function draw() {
+    const outdated = replan && result.error instanceof ApiError && OUTDATED_PLAN.includes(result.error.detail.code);
     render(
       dialog,
       form(
@@ -56,7 +69,9 @@ export function confirmChange({ title, text, verb, warnings, consent, fields, li
           'footer',
           {},
           h('button', { type: 'button', onclick: () => dialog.close() }, 'Back'),
-          h('button.primary', { disabled: busy }, verb),
+          outdated
+            ? h('button.primary', { type: 'button', onclick: planAgain }, 'Plan again')
+            : h('button.primary', { disabled: busy }, verb),
         ),
       ),
     );
@@ -67,4 +82,8 @@ export function confirmChange({ title, text, verb, warnings, consent, fields, li
   draw();
   document.body.append(dialog);
   dialog.showModal();
+  // The question belongs to the page behind it, and to the caller who has seen that page.
+  const { signal } = closed;
+  addEventListener('hashchange', () => dialog.close(), { signal });
+  changes.addEventListener('redraw', () => state.session?.role === 'none' && dialog.close(), { signal });
 }

@@ -3,7 +3,7 @@
 import { recoverWithLoss } from './changes.js';
 import { answers, owningShards } from './cluster.js';
 import { h } from './dom.js';
-import { duration, orUnknown, ranges, whole, words } from './format.js';
+import { count, duration, orUnknown, ranges, whole, words } from './format.js';
 import { openPlan } from './review.js';
 import { action, badge, card, field, form, loaded, muted, table } from './widgets.js';
 
@@ -24,13 +24,25 @@ export const copiesCard = (plan, paged) =>
     paged(plan.copies, (shown) => table(['Slots', 'Node', '#Keys', '#Epoch', '#Offset', '#State'], shown.map(copyRow))),
   );
 
+/** @param {string} ms */
+const age = (ms) => duration(Math.ceil(Number(ms) / 1000) * 1e6);
+
+/** The inventory also has what each primary stored when it last served. That is no copy, but helps to judge them. @param {Api.DataCopy} row */
+const isCopy = (row) => row.kind !== 'last-size';
+
+/** @param {Api.DataCopy} size */
+function lastSize({ slots, place, keys, ageMs }) {
+  const had = keys === undefined ? 'an unknown number of keys' : count(keys, 'key');
+  return h('p', {}, `Slots ${slots} had ${had} when ${place} last served${ageMs === undefined ? '' : `, ${age(ageMs)} ago`}.`);
+}
+
 /** @param {Api.DataCopy} copy */
 const inventoryRow = ({ slots, kind, state, place, name, keys, ageMs, newest }) => [
   slots,
   words(kind.replace('-', ' ')),
   `${place} ${name}`,
   orUnknown(keys, whole),
-  orUnknown(ageMs, (ms) => duration(Math.ceil(Number(ms) / 1000) * 1e6)),
+  orUnknown(ageMs, age),
   [
     state !== 'readable' && badge(['down', 'unreachable'].includes(state) ? 'bad' : 'warn', words(state)),
     ' ',
@@ -43,9 +55,10 @@ export const inventoryCard = (check, paged) =>
   card(
     'All known copies',
     muted('Backups and archives are loaded with clusterctl recover --from PLACE'),
-    loaded(check, 'Asking the nodes…', ({ inventory }) =>
-      paged(inventory, (shown) => table(['Slots', 'Copy', 'Where', '#Keys', '#Age', '#State'], shown.map(inventoryRow))),
-    ),
+    loaded(check, 'Asking the nodes…', ({ inventory }) => [
+      paged(inventory.filter(isCopy), (shown) => table(['Slots', 'Copy', 'Where', '#Keys', '#Age', '#State'], shown.map(inventoryRow))),
+      inventory.filter((row) => !isCopy(row)).map(lastSize),
+    ]),
   );
 
 /** Nothing unless a shard has no node that answers. @param {Api.ClusterStatus} status */

@@ -16,3 +16,14 @@ export function openPlan(change) {
   location.hash = '#/plans';
   redraw();
 }
+
+/**
+ * Plans the change of a form, and leaves its page only with a plan. So after a refusal, the form still has the typed text.
+ * @param {Change} change @param {Loaded<Api.Plan>} attempt gets the refusal @param {AbortSignal} signal that of the page
+ */
+export async function submitPlan(change, attempt, signal) {
+  if (change.propose) await load(attempt, change.propose);
+  if (attempt.error || signal.aborted) return;
+  review.current = { change, plan: attempt, check: {} };
+  location.hash = '#/plans';
+}

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Small parts that several pages use.
+import { nextSteps } from './advice.js';
 import { ApiError } from './api.js';
 import { address } from './cluster.js';
 import { h } from './dom.js';
@@ -132,8 +133,8 @@ export function pager(step) {
 
 /** @param {Error | undefined} error */
 export function failure(error) {
-  const next = error instanceof ApiError && error.detail.nextCommand;
-  return error && notice('bad', h('p', {}, capital(error.message)), next && commandLine(next));
+  const next = error instanceof ApiError && nextSteps(error.detail);
+  return error && notice('bad', h('p', {}, capital(error.message)), next);
 }
 
 /** @template T @param {Loaded<T>} source @param {string} waiting @param {(value: T) => Child} view */

@@ -6,7 +6,7 @@ import { confirmChange } from '../confirm.js';
 import { h } from '../dom.js';
 import { bytes, capital, clusterctl, count, duration, percent, ranges, whole } from '../format.js';
 import { copiesCard, dataLossCard, inventoryCard } from '../recovery.js';
-import { review } from '../review.js';
+import { openPlan, review } from '../review.js';
 import { redraw } from '../state.js';
 import { action, bar, card, commandLine, empty, facts, field, loaded, muted, notice, pager, planButton, table } from '../widgets.js';
 
@@ -25,9 +25,10 @@ function approve(change, plan) {
   // The same id makes a repeated request name the same workflow.
   const requestId = `console-${crypto.getRandomValues(new Uint32Array(3)).join('-')}`;
   const recovers = plan.kind === 'RECOVER';
+  const basis = plan.kind === 'CHANGE_CONFIGURATION' ? 'the stored configuration has' : 'slots or roles have';
   confirmChange({
     title: `${change.title}?`,
-    text: `This starts ${count(plan.steps.length, 'step')}. It is refused if slots or roles have changed since the plan was made.`,
+    text: `This starts ${count(plan.steps.length, 'step')}. It is refused if ${basis} changed since the plan was made.`,
     verb: 'Start',
     warnings: plan.warnings,
     consent: recovers ? 'The nodes that are down are gone for good. They can never rejoin with their data.' : undefined,
@@ -56,6 +57,7 @@ function approve(change, plan) {
       review.current = undefined;
       location.hash = '#/workflows';
     },
+    replan: () => openPlan(change),
   });
 }
 

@@ -6,10 +6,10 @@ import { unavailableStalls } from '../stalls.js';
 import { card, choice, commandLine, empty, failure, pager } from '../widgets.js';
 
 /** @type {PageSetup} */
-export function timeline({ signal }) {
+export function timeline({ signal, query }) {
   const { watch, newestFirst } = followEvents(signal);
   const paged = pager(40);
-  let kinds = '';
+  let kinds = query.has('losses') ? 'DATA_LOST|LOSS_' : '';
   return (status) => {
     const shown = newestFirst().filter((event) => new RegExp(kinds).test(event.kind));
     return card(

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // The progress of changes, with pause, throttle, cancel, retry and undo.
+import { nextSteps } from '../advice.js';
 import { call } from '../api.js';
 import { undo } from '../changes.js';
 import { confirmChange } from '../confirm.js';
 import { h } from '../dom.js';
 import { capital, clusterctl, count, date, duration, whole, words } from '../format.js';
 import { poll, state } from '../state.js';
-import { action, badge, bar, card, commandLine, empty, facts, field, loaded, muted, notice, pager, planButton, table } from '../widgets.js';
+import { action, badge, bar, card, empty, facts, field, loaded, muted, notice, pager, planButton, table } from '../widgets.js';
 
 const EFFECTS = {
   Pause: 'It stops after its current step or group of slots. No other change can start while it is paused.',
@@ -22,6 +23,7 @@ const isActive = (workflow) => ['Running', 'Cancelling'].includes(stateOf(workfl
 
 /** @param {Api.Workflow} workflow */
 function stateBadge(workflow) {
+  if (stateOf(workflow) === 'Succeeded' && workflow.acceptedLosses.length > 0) return badge('warn', 'Succeeded with a loss');
   const name = workflow.paused && isActive(workflow) ? 'Paused' : stateOf(workflow);
   return badge(/** @type {Record<string, Tone>} */ ({ Succeeded: 'good', Failed: 'bad', Running: 'info' })[name] ?? 'warn', name);
 }
@@ -59,7 +61,7 @@ function activeCard(workflow) {
   const [done, total] = migrates ? [progress.slotsDone, progress.slotsTotal] : [progress.stepsDone, progress.stepsTotal];
   const p99 = state.samples.at(-1)?.p99Microseconds;
   return card(
-    `${words(workflow.kind)} · ${workflow.id}`,
+    `${capital(workflow.title)} · ${workflow.id}`,
     h(
       'div.actions',
       {},
@@ -83,14 +85,28 @@ function activeCard(workflow) {
   );
 }
 
+/** @param {Api.Progress} progress */
+const moved = ({ slotsDone, slotsTotal, keysDone }) =>
+  `Moved ${whole(slotsDone)} of ${count(slotsTotal, 'slot')}, with ${count(keysDone, 'key')}`;
+
 /** @param {Api.Workflow} workflow */
-const endedRow = (workflow) => [
+const losses = ({ acceptedLosses }) =>
+  acceptedLosses.length > 0 && [
+    acceptedLosses.map((loss) => h('p', {}, capital(loss))),
+    h('a', { href: '#/timeline?losses' }, 'Show the loss on the timeline'),
+  ];
+
+/** @param {Api.Workflow} workflow @param {Api.Workflow | undefined} undoing the latest that has moved its slots back */
+const endedRow = (workflow, undoing) => [
   [
-    h('strong', {}, words(workflow.kind)),
+    h('strong', {}, capital(workflow.title)),
     ' ',
     muted(workflow.id),
     h('p', {}, workflow.reason),
-    workflow.error && [h('p', {}, capital(workflow.error.text)), workflow.error.nextCommand && commandLine(workflow.error.nextCommand)],
+    !!workflow.progress?.slotsTotal && h('p', {}, muted(moved(workflow.progress))),
+    undoing && h('p', {}, muted(`${stateOf(undoing) === 'Succeeded' ? 'Undone' : 'Partly undone'} by ${undoing.id}`)),
+    stateOf(workflow) === 'Succeeded' && losses(workflow),
+    workflow.error && [h('p', {}, capital(workflow.error.text)), nextSteps(workflow.error)],
   ],
   stateBadge(workflow),
   workflow.caller,
@@ -99,8 +115,9 @@ const endedRow = (workflow) => [
   h(
     'div.actions',
     {},
-    stateOf(workflow) !== 'Succeeded' && steer('Retry', workflow),
-    (workflow.progress?.slotsDone ?? 0) > 0 && planButton('Undo…', undo(workflow.id)),
+    stateOf(workflow) !== 'Succeeded' && workflow.error?.code !== 'STALE_PLAN' && !undoing && steer('Retry', workflow),
+    // The plan finds out on the nodes what has moved. The journal of an earlier release may count no slot although some did.
+    !!workflow.progress?.slotsTotal && planButton('Undo…', undo(workflow.id)),
   ),
 ];
 
@@ -111,6 +128,12 @@ export function workflows({ signal }) {
   return () =>
     loaded(list, 'Loading…', ({ workflows: all }) => {
       const ended = all.filter((workflow) => !isActive(workflow));
+      /** @param {Api.Workflow} workflow */
+      const row = (workflow) =>
+        endedRow(
+          workflow,
+          all.find((other) => other.undoes === workflow.id && other.progress?.slotsDone),
+        );
       return [
         h(
           'div.stack',
@@ -124,7 +147,7 @@ export function workflows({ signal }) {
           null,
           ended.length === 0
             ? empty('No workflow has ended yet.')
-            : paged(ended, (shown) => table(['Workflow', 'State', 'Caller', 'Started', '#Took', '#Actions'], shown.map(endedRow))),
+            : paged(ended, (shown) => table(['Workflow', 'State', 'Caller', 'Started', '#Took', '#Actions'], shown.map(row))),
         ),
       ];
     });
