@@ -102,6 +102,8 @@ function replies() {
       workflows: list(100, (n) => ({
         id: `wf-${n}`,
         kind: 'FAILOVER',
+        title: 'failover',
+        acceptedLosses: [],
         state: 'WORKFLOW_STATE_SUCCEEDED',
         reason: '',
         caller: '',
