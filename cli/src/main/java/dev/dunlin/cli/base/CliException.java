@@ -5,6 +5,9 @@ import dev.dunlin.base.advice.Advice;
 
 /// Ends a command. It says what failed, what the state is now, and what to run next.
 public final class CliException extends RuntimeException {
+    /// The column in which the advice begins.
+    public static final int NEXT_INDENT = "  next: ".length();
+
     private final ExitCode exitCode;
     private final transient Advice message;
 
@@ -27,7 +30,7 @@ public final class CliException extends RuntimeException {
                         stateNow.isEmpty() ? "" : "\n  now:  ",
                         stateNow,
                         next.isEmpty() ? "" : "\n  next: ",
-                        next);
+                        NextStep.of(next, NEXT_INDENT));
     }
 
     /// {@return the error for options or files that are wrong}
@@ -43,7 +46,7 @@ public final class CliException extends RuntimeException {
         return exitCode;
     }
 
-    /// {@return the message for people, one to three lines}
+    /// {@return the message for people, one to four lines}
     public Advice message() {
         return message;
     }

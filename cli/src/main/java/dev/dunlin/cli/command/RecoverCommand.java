@@ -114,9 +114,8 @@ final class RecoverCommand implements Callable<Integer> {
                     == ChangeFlow.Outcome.DONE) {
                 session.note(
                         Advice.of(
-                                "next: ",
-                                clusterctl("check"),
-                                ", which names the replicas that are missing now"));
+                                "to see which replicas are missing now:\nnext: ",
+                                clusterctl("check")));
             }
             return ExitCode.OK.status();
         }

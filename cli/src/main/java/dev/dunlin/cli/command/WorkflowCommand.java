@@ -6,6 +6,7 @@ import static dev.dunlin.base.advice.Advice.clusterctl;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.base.ExitCode;
+import dev.dunlin.cli.base.NextStep;
 import dev.dunlin.cli.command.options.CommonOptions;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.command.session.WorkflowWatcher;
@@ -181,7 +182,7 @@ public final class WorkflowCommand implements Callable<Integer> {
             var progress = workflow.getProgress();
             table.row(
                     workflow.getId(),
-                    Words.kind(workflow.getKind()),
+                    WorkflowView.title(workflow),
                     WorkflowView.state(workflow),
                     progress.getStepsDone() + "/" + progress.getStepsTotal(),
                     progress.getSlotsTotal() == 0
@@ -225,6 +226,13 @@ public final class WorkflowCommand implements Callable<Integer> {
                     workflow.getReason().isEmpty()
                             ? ""
                             : "  reason:  " + Words.printable(workflow.getReason()) + "\n");
+            var progress = workflow.getProgress();
+            if (progress.getSlotsTotal() > 0) {
+                text.append("  keys:    ").append(progress.getKeysDone()).append(" moved\n");
+            }
+            workflow.getAcceptedLossesList()
+                    .forEach(loss ->
+                            text.append("  loss:    ").append(Words.printable(loss)).append('\n'));
             workflow.getMovesList()
                     .forEach(move ->
                             text.append(
@@ -239,7 +247,10 @@ public final class WorkflowCommand implements Callable<Integer> {
         if (workflow.hasError() && common.output == OutputFormat.TABLE) {
             text.append("  failed: ").append(workflow.getError().getText()).append('\n');
             text.append("  now:    ").append(workflow.getError().getStateNow()).append('\n');
-            text.append("  next:   ").append(workflow.getError().getNextCommand()).append('\n');
+            String label = "  next:   ";
+            text.append(label)
+                    .append(NextStep.of(workflow.getError(), label.length()))
+                    .append('\n');
         }
         session.print(common.output, text.toString(), Document.of(workflow));
     }

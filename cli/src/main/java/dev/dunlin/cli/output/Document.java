@@ -474,6 +474,9 @@ public final class Document {
         if (workflow.getPaused()) {
             status.put("paused", true);
         }
+        if (workflow.getAcceptedLossesCount() > 0) {
+            status.put("acceptedLosses", List.copyOf(workflow.getAcceptedLossesList()));
+        }
         if (progress.hasEta()) {
             status.put(
                     "eta",
@@ -486,10 +489,16 @@ public final class Document {
             status.put(
                     "error",
                     map(
-                            "code", workflow.getError().getCode(),
-                            "text", workflow.getError().getText(),
-                            "stateNow", workflow.getError().getStateNow(),
-                            "nextCommand", workflow.getError().getNextCommand()));
+                            "code",
+                            workflow.getError().getCode(),
+                            "text",
+                            workflow.getError().getText(),
+                            "stateNow",
+                            workflow.getError().getStateNow(),
+                            "nextCommand",
+                            workflow.getError().getNextCommand(),
+                            "commandLines",
+                            List.copyOf(workflow.getError().getCommandLinesList())));
         }
         var document = of("Workflow");
         document.put("metadata", map("id", workflow.getId()));

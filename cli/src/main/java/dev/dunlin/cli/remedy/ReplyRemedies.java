@@ -80,6 +80,9 @@ public record ReplyRemedies(Remedies remedies) implements ClientInterceptor {
                                                                             .getStallReason(),
                                                                     clusterctl(
                                                                             "workflow resume",
+                                                                            workflow.getId()),
+                                                                    clusterctl(
+                                                                            "workflow cancel",
                                                                             workflow.getId()))));
                     case Plan plan ->
                             plan.toBuilder()
@@ -93,8 +96,17 @@ public record ReplyRemedies(Remedies remedies) implements ClientInterceptor {
                             error.toBuilder()
                                     .setText(sentence(error.getText(), error.getAdviceList()))
                                     .setNextCommand(
-                                            sentence(
-                                                    error.getNextCommand(), error.getAdviceList()));
+                                            sentence(error.getNextCommand(), error.getAdviceList()))
+                                    .clearCommandLines()
+                                    .addAllCommandLines(
+                                            AdviceCodec.decode(
+                                                            error.getNextCommand(),
+                                                            error.getAdviceList())
+                                                    .commands()
+                                                    .stream()
+                                                    .map(remedies::sentence)
+                                                    .distinct()
+                                                    .toList());
                     case ClusterStatus status ->
                             status.toBuilder()
                                     .setUpkeep(
@@ -114,9 +126,13 @@ public record ReplyRemedies(Remedies remedies) implements ClientInterceptor {
         return remedies.sentence(AdviceCodec.decode(text, encoded));
     }
 
-    /// For a field that is only text, much of it a user's, and can advise only this command.
-    private String completing(String text, AdvisedCommand command) {
-        return text.replace(command.text(), remedies.sentence(command));
+    /// For a field that is only text, much of it a user's, and can advise only these commands.
+    private String completing(String text, AdvisedCommand... commands) {
+        String completed = text;
+        for (AdvisedCommand command : commands) {
+            completed = completed.replace(command.text(), remedies.sentence(command));
+        }
+        return completed;
     }
 
     /// A standby's follower sends the same report to both clusters, so the checked one need not be its own.

@@ -17,6 +17,7 @@ import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.advice.AdvisedCommand;
 import dev.dunlin.base.advice.AdvisedCommand.Target;
 import dev.dunlin.cli.Cli;
+import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Environment;
 import dev.dunlin.cli.command.ProductSources.Element;
 import dev.dunlin.cli.command.session.Session;
@@ -110,6 +111,32 @@ class AdvisedCommandsTest {
 
         assertThat(advised).hasSizeGreaterThan(150);
         assertThat(refused.entrySet()).isEmpty();
+    }
+
+    /// Commands such as `call` accept any words, so the parser alone would not find prose in them.
+    @Test
+    void givenEachCommandThatCanBeAdvised_whenWordsFollowIt_thenItsLineHasOnlyItsArguments() {
+        var literalWords = Pattern.compile("[\\w-]+(?: [\\w=:./-]+)*");
+        assertThat(
+                        SOURCES.stream()
+                                .filter(element ->
+                                        element.tree() instanceof MethodInvocationTree call
+                                                && (nameOf(call).equals("clusterctl")
+                                                        || call.getMethodSelect()
+                                                                .toString()
+                                                                .equals("Remedy.of"))
+                                                && !choices(call.getArguments().getFirst()).stream()
+                                                        .allMatch(literalWords.asMatchPredicate()))
+                                .map(Element::place))
+                .as("words belong beside a command; use Advice.of")
+                .isEmpty();
+
+        for (AdvisedCommand command : advisedCommands().keySet()) {
+            Advice advice = Advice.of(command, ", then (maybe) again");
+            assertThat(advice.commandLines()).isSubsetOf(command.text());
+            assertThat(CliException.usage("refused", advice).text().lines())
+                    .endsWith("  next: " + command.text(), "        then (maybe) again");
+        }
     }
 
     @Test

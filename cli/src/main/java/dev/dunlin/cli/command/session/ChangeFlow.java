@@ -11,6 +11,7 @@ import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.options.ChangeOptions;
 import dev.dunlin.cli.command.options.WarmUpOptions;
 import dev.dunlin.cli.command.view.PlanView;
+import dev.dunlin.cli.command.view.WorkflowView;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.OutputFormat;
 import dev.dunlin.cli.output.Words;
@@ -179,7 +180,7 @@ public final class ChangeFlow {
         var text = new StringBuilder();
         text.append(workflow.getId())
                 .append(' ')
-                .append(Words.kind(workflow.getKind()))
+                .append(WorkflowView.title(workflow))
                 .append(" done in ")
                 .append(Words.duration((workflow.getEndedMs() - workflow.getCreatedMs()) / 1000.0));
         if (progress.getSlotsTotal() > 0) {
@@ -189,6 +190,8 @@ public final class ChangeFlow {
                     .append(Words.count(progress.getKeysDone(), "key"))
                     .append(" moved");
         }
+        workflow.getAcceptedLossesList()
+                .forEach(loss -> text.append("\nLoss accepted: ").append(Words.printable(loss)));
         return text.append('\n').toString();
     }
 }

@@ -7,6 +7,7 @@ import dev.dunlin.base.advice.Advice;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.base.ExitCode;
+import dev.dunlin.cli.base.NextStep;
 import dev.dunlin.cli.base.Terminal;
 import dev.dunlin.cli.command.view.WorkflowView;
 import dev.dunlin.cli.output.ProgressBar;
@@ -131,7 +132,9 @@ public final class WorkflowWatcher {
                                 ? Advice.of(
                                         "interrupted; the workflow has stopped. To continue it: ",
                                         clusterctl("workflow resume", id),
-                                        " (or cancel)")
+                                        " (or ",
+                                        clusterctl("workflow cancel", id),
+                                        ")")
                                 : Advice.of(
                                         "interrupted; the workflow continues: ",
                                         clusterctl("workflow watch", id),
@@ -168,7 +171,14 @@ public final class WorkflowWatcher {
                     ExitCode.CANCELLED,
                     "workflow " + workflow.getId() + " was cancelled",
                     "what was moved stays moved; no slot is open",
-                    clusterctl("workflow retry", workflow.getId()));
+                    Advice.of(
+                            clusterctl("workflow retry", workflow.getId()),
+                            workflow.getProgress().getSlotsDone() == 0
+                                    ? ""
+                                    : Advice.of(
+                                            " (or, to move the slots back: ",
+                                            clusterctl("undo", workflow.getId()),
+                                            ")")));
         }
         if (workflow.getState() == WorkflowState.WORKFLOW_STATE_FAILED) {
             var error = workflow.getError();
@@ -182,7 +192,7 @@ public final class WorkflowWatcher {
                             + error.getCode()
                             + ")",
                     error.getStateNow(),
-                    error.getNextCommand());
+                    NextStep.of(error, CliException.NEXT_INDENT));
         }
     }
 }

@@ -15,7 +15,12 @@ public final class InventoryView {
     /// {@return empty text without copies}
     public static String render(List<DataCopy> copies) {
         var table = new Table("SLOTS", "COPY", "WHERE", "KEYS", "AGE", "STATE");
+        var sizes = new StringBuilder();
         for (DataCopy copy : copies) {
+            if (copy.getKind().equals("last-size")) {
+                sizes.append(lastSize(copy));
+                continue;
+            }
             table.row(
                     copy.getSlots(),
                     copy.getKind().replace('-', ' '),
@@ -24,7 +29,22 @@ public final class InventoryView {
                     copy.hasAgeMs() ? Words.duration(copy.getAgeMs() / 1000.0) : "unknown",
                     state(copy));
         }
-        return table.isEmpty() ? "" : table.render();
+        return (table.isEmpty() ? "" : table.render()) + sizes;
+    }
+
+    /// It is no copy, but helps to judge them.
+    private static String lastSize(DataCopy size) {
+        return "Slots "
+                + size.getSlots()
+                + " had "
+                + (size.hasKeys()
+                        ? Words.count(size.getKeys(), "key")
+                        : "an unknown number of keys")
+                + " when "
+                + Words.printable(size.getPlace())
+                + " last served"
+                + (size.hasAgeMs() ? ", " + Words.duration(size.getAgeMs() / 1000.0) + " ago" : "")
+                + ".\n";
     }
 
     private static String state(DataCopy copy) {

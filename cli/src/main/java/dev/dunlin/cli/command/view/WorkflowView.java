@@ -3,13 +3,26 @@ package dev.dunlin.cli.command.view;
 
 import dev.dunlin.cli.output.Words;
 import dev.dunlin.controlplane.v1.Workflow;
+import dev.dunlin.controlplane.v1.WorkflowState;
 
 /// The state and the progress of a workflow.
 public final class WorkflowView {
     private WorkflowView() {}
 
     public static String state(Workflow workflow) {
-        return workflow.getPaused() ? "PAUSED" : Words.state(workflow.getState());
+        boolean lost =
+                workflow.getState() == WorkflowState.WORKFLOW_STATE_SUCCEEDED
+                        && workflow.getAcceptedLossesCount() > 0;
+        return workflow.getPaused()
+                ? "PAUSED"
+                : Words.state(workflow.getState()) + (lost ? ", loss accepted" : "");
+    }
+
+    /// An older control plane sends only the kind.
+    public static String title(Workflow workflow) {
+        return workflow.getTitle().isEmpty()
+                ? Words.kind(workflow.getKind())
+                : Words.printable(workflow.getTitle());
     }
 
     /// {@return a workflow on one line}
@@ -19,7 +32,7 @@ public final class WorkflowView {
                 new StringBuilder()
                         .append(workflow.getId())
                         .append(' ')
-                        .append(Words.kind(workflow.getKind()))
+                        .append(title(workflow))
                         .append(' ')
                         .append(state(workflow))
                         .append("  step ")

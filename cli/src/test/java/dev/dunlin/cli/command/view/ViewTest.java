@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.cli.Cli;
 import dev.dunlin.cli.Golden;
+import dev.dunlin.cli.base.NextStep;
 import dev.dunlin.cli.base.Terminal;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.OutputFormat;
 import dev.dunlin.cli.output.ProgressBar;
 import dev.dunlin.controlplane.v1.ClusterStatus;
+import dev.dunlin.controlplane.v1.DataCopy;
 import dev.dunlin.controlplane.v1.Eta;
 import dev.dunlin.controlplane.v1.Finding;
 import dev.dunlin.controlplane.v1.Move;
@@ -210,6 +212,49 @@ class ViewTest {
     }
 
     @Test
+    void givenARecoveryThatLostKeys_whenShown_thenItIsNoPlainSuccess() {
+        var recovery =
+                workflow().toBuilder()
+                        .setTitle("recover")
+                        .setState(WorkflowState.WORKFLOW_STATE_SUCCEEDED)
+                        .addAcceptedLosses("slots 0-5460: all their keys are lost");
+
+        assertThat(WorkflowView.line(recovery.build()))
+                .contains("recover SUCCEEDED, loss accepted");
+    }
+
+    @Test
+    void givenALastSize_whenCopiesAreShown_thenItIsNotAmongThem() {
+        var copy =
+                DataCopy.newBuilder()
+                        .setSlots("0-5460")
+                        .setState("readable")
+                        .setPlace("a:1")
+                        .setKeys(1020)
+                        .setAgeMs(15_000);
+
+        assertThat(
+                        InventoryView.render(
+                                        List.of(
+                                                copy.setKind("last-size").build(),
+                                                copy.setKind("node").build()))
+                                .lines())
+                .hasSize(3)
+                .endsWith("Slots 0-5460 had 1020 keys when a:1 last served, 15s ago.");
+    }
+
+    @Test
+    void givenAFailureWithWordsAfterItsCommand_whenShown_thenTheCommandHasItsOwnLine() {
+        var error =
+                WorkflowError.newBuilder()
+                        .setNextCommand("clusterctl check --seed a:1 # then retry")
+                        .addCommandLines("clusterctl check --seed a:1");
+
+        assertThat(NextStep.of(error.build(), 2))
+                .isEqualTo("clusterctl check --seed a:1\n  then retry");
+    }
+
+    @Test
     void givenAFailedWorkflow_whenShown_thenTheErrorIsInTheDocument() throws IOException {
         var failed =
                 workflow().toBuilder()
@@ -220,7 +265,8 @@ class ViewTest {
                                         .setCode("BUSY_KEY")
                                         .setText("slot 5: two copies")
                                         .setStateNow("slot 5 is half moved")
-                                        .setNextCommand("clusterctl workflow retry wf-000003"))
+                                        .setNextCommand("clusterctl workflow retry wf-000003")
+                                        .addCommandLines("clusterctl workflow retry wf-000003"))
                         .build();
 
         Golden.assertMatches(
