@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
+import { proxyTo } from './proxy.js';
 
 /** Pictures for the manual get ordinary names. The test has names that look like markup. */
 const PLAIN = process.argv.includes('--pictures');
@@ -23,6 +24,8 @@ export class Cluster {
   viewerToken = randomUUID();
   adminToken = '';
   url = '';
+  /** The same console behind TLS and a reverse proxy. */
+  proxiedUrl = '';
   scratch = mkdtempSync(join(tmpdir(), 'dunlin-console-'));
   directory = join(this.scratch, 'cluster');
   /** @type {Map<number, {socket: import('node:net').Socket, waiting: ((line: string) => void)[]}>} */
@@ -42,6 +45,7 @@ export class Cluster {
     const env = { ...process.env, DUNLIN_PASSWORD: this.password, DUNLIN_WARM_UP_MS: '0' };
     const output = execFileSync(this.script, ['up', this.directory, String(this.port)], { env, encoding: 'utf8' });
     this.url = /(http:\S+) +web console/.exec(output)?.[1] ?? '';
+    this.proxiedUrl = await proxyTo(this.url);
     const tokens = /the token is in (.+)/.exec(output)?.[1] ?? '';
     this.adminToken = readFileSync(tokens, 'utf8').trim();
     appendFileSync(tokens, `viewer vera ${this.viewerToken}\n`);

@@ -11,7 +11,7 @@ export async function measureCost(tab, cluster) {
   /** @type {[string, string, number[]][]} */
   const cases = [
     ['no console', 'about:blank', []],
-    ['overview open', cluster.url, []],
+    ['overview open', cluster.proxiedUrl, []],
   ];
   for (let round = 0; round < ROUNDS; round++) {
     for (const [, url, percents] of cases) {

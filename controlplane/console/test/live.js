@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What an operator and a viewer do on a live cluster.
+// What an operator and a viewer do on a live cluster. The operator comes through TLS and a reverse proxy, and the viewer directly.
 import assert from 'node:assert/strict';
 import { CLIENT_NAME, HOT_KEY, REASON, SECRET_VALUE } from './cluster.js';
 
@@ -11,7 +11,7 @@ const FIRST_LOAD_BYTES_MAX = 300_000;
 export async function lookAround(tab, cluster) {
   const { page } = tab;
   const slot = (await cluster.send(cluster.port, 'CLUSTER', 'KEYSLOT', HOT_KEY)).slice(1);
-  await tab.signIn(cluster.url, cluster.adminToken);
+  await tab.signIn(cluster.proxiedUrl, cluster.adminToken);
   await tab.see(`Its hottest slot is ${slot},`);
   const sizes = await page.evaluate(() =>
     performance.getEntriesByType('resource').map((entry) => /** @type {PerformanceResourceTiming} */ (entry).decodedBodySize),

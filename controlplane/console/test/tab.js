@@ -23,7 +23,7 @@ export class Tab {
 
   /** @param {import('playwright-core').Browser} browser @param {string} [pictures] */
   static async open(browser, pictures) {
-    return new Tab(await browser.newPage({ viewport: { width: 1280, height: 860 } }), pictures);
+    return new Tab(await browser.newPage({ viewport: { width: 1280, height: 860 }, ignoreHTTPSErrors: true }), pictures);
   }
 
   /** @param {string} url @param {string} token */
