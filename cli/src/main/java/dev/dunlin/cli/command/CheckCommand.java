@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -191,16 +192,18 @@ final class CheckCommand implements Callable<Integer> {
                             .distinct()
                             .count();
 
+            // A note never makes the command fail, so a cache's scripts go on after a crash.
+            List<Finding> alarms =
+                    result.getFindingsList().stream()
+                            .filter(finding ->
+                                    finding.getSeverity() == Severity.SEVERITY_ERROR
+                                            || finding.getSeverity() == Severity.SEVERITY_WARN)
+                            .toList();
             boolean unhealthy =
                     switch (failOn) {
-                        case WARN ->
-                                result.getFindingsList().stream()
-                                        .anyMatch(finding ->
-                                                finding.getSeverity() == Severity.SEVERITY_ERROR
-                                                        || finding.getSeverity()
-                                                                == Severity.SEVERITY_WARN);
-                        case DEGRADED -> Health.of(result.getFindingsList()) != Health.HEALTHY;
-                        case ERROR -> Health.of(result.getFindingsList()) == Health.UNHEALTHY;
+                        case WARN -> !alarms.isEmpty();
+                        case DEGRADED -> Health.of(alarms) != Health.HEALTHY;
+                        case ERROR -> Health.of(alarms) == Health.UNHEALTHY;
                     };
             text.append(
                             unhealthy
@@ -217,7 +220,7 @@ final class CheckCommand implements Callable<Integer> {
         }
     }
 
-    /// Some warnings are about the only copy of writes, so the last line says OK only without any.
+    /// Some warnings are about the only copy of writes, so the last line says OK only without any, and without lost data.
     private static String passed(RunCheckResponse result, long failed) {
         List<String> warnings =
                 result.getFindingsList().stream()
@@ -230,13 +233,16 @@ final class CheckCommand implements Callable<Integer> {
                         + " of "
                         + result.getChecksRun()
                         + " checks found nothing";
+        Optional<String> loss =
+                Health.loss(result.getFindingsList()).map(text -> "data was lost: " + text);
         return warnings.isEmpty()
-                ? "OK     " + clean
+                ? loss.map(text -> "WARN   " + clean + ", but " + text).orElse("OK     " + clean)
                 : "WARN   "
                         + clean
                         + ", but see "
                         + String.join(", ", warnings)
-                        + " above; --fail-on warn fails on any warning";
+                        + " above; --fail-on warn fails on any warning"
+                        + loss.map(text -> "; " + text).orElse("");
     }
 
     /// Without a follower that reaches both clusters, no node knows whether the partner is active too.

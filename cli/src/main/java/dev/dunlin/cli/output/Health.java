@@ -6,13 +6,15 @@ import dev.dunlin.controlplane.v1.Finding;
 import dev.dunlin.controlplane.v1.Severity;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /// How a cluster is, in one word.
 public enum Health {
     HEALTHY,
     /// It serves everything, but a node or a replica is missing, or slots wait to be settled: the
-    /// next failure would hurt. Or a check has failed, so that this is unknown. Or a node has lost keys in a restart.
+    /// next failure would hurt. Or a check has failed, so that this is unknown. Or data was lost.
     DEGRADED,
     UNHEALTHY;
 
@@ -26,9 +28,13 @@ public enum Health {
                     "KEEPERS_LOST",
                     "IN_SYNC_SET_INCOMPLETE",
                     "MIXED_DURABILITY",
-                    "DATA_LOST",
-                    "LOGGED_WRITES_FAILED",
                     "CHECK_FAILED");
+
+    /// How each finding of lost writes ends. The console's cluster.js has the same ids.
+    private static final Map<String, String> LOSSES =
+            Map.of(
+                    "DATA_LOST", "until you restore the keys or accept the loss",
+                    "LOGGED_WRITES_FAILED", "until you run BGREWRITEAOF");
 
     public static Health of(ClusterStatus status) {
         return status.getHealthy() ? of(status.getFindingsList()) : UNHEALTHY;
@@ -40,12 +46,22 @@ public enum Health {
             if (finding.getSeverity() == Severity.SEVERITY_ERROR) {
                 return UNHEALTHY;
             }
-            if (finding.getSeverity() == Severity.SEVERITY_WARN
-                    && DEGRADING.contains(finding.getId())) {
+            if (LOSSES.containsKey(finding.getId())
+                    || (finding.getSeverity() == Severity.SEVERITY_WARN
+                            && DEGRADING.contains(finding.getId()))) {
                 health = DEGRADED;
             }
         }
         return health;
+    }
+
+    /// {@return which finding reports lost data, and how it ends; empty if none does} Even the expected loss of a cache counts.
+    public static Optional<String> loss(List<Finding> findings) {
+        return findings.stream()
+                .map(Finding::getId)
+                .filter(LOSSES::containsKey)
+                .findFirst()
+                .map(id -> id + " is reported " + LOSSES.get(id));
     }
 
     /// {@return the word for programs}

@@ -17,6 +17,7 @@ import dev.dunlin.controlplane.v1.CheckServiceGrpc;
 import dev.dunlin.controlplane.v1.Finding;
 import dev.dunlin.controlplane.v1.RunCheckRequest;
 import dev.dunlin.controlplane.v1.RunCheckResponse;
+import dev.dunlin.controlplane.v1.Severity;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -247,6 +248,23 @@ class RemediesTest {
                         reply.onCompleted();
                     }
                 });
+    }
+
+    @Test
+    void givenTheExpectedLossOfACache_whenChecked_thenItPassesButIsNotCalledHealthy(
+            @TempDir Path temp) throws IOException {
+        try (var controlPlane =
+                reporting(
+                        Finding.newBuilder()
+                                .setId("DATA_LOST")
+                                .setSeverity(Severity.SEVERITY_INFO))) {
+            var checked = new Cli(temp).run("check", "--server", controlPlane.address());
+
+            assertThat(checked.status()).isZero();
+            assertThat(checked.out())
+                    .contains("data was lost", "until you restore")
+                    .doesNotContain("OK");
+        }
     }
 
     /// A follower reports to both clusters, so its advice may be about either.

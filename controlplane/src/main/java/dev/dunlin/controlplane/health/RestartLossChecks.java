@@ -93,7 +93,7 @@ final class RestartLossChecks {
                 .orElse(
                         accept.noting(
                                 Advice.of(
-                                        "this gives the lost writes up. The node knows of no backup that has them; if you have one, first run ",
+                                        "this gives the lost writes up, and ends this finding. The node knows of no backup that has them; if you have one, first run ",
                                         restore(lost.loss(), "PLACE/NAME", false).command())));
     }
 

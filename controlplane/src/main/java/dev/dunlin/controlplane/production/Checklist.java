@@ -133,6 +133,7 @@ public final class Checklist {
         return items;
     }
 
+    /// An expected loss of data does not fail the item, but is never left out.
     private static Item health(List<Finding> findings) {
         var remarks = new ArrayList<Remark>();
         for (Finding finding : findings) {
@@ -144,7 +145,7 @@ public final class Checklist {
                                 finding.object(),
                                 finding.evidence(),
                                 finding.remedy()));
-            } else if (finding.severity() != Severity.INFO
+            } else if ((finding.severity() != Severity.INFO || finding.check() == Check.DATA_LOST)
                     && ROWS.stream().noneMatch(row -> row.takes(finding))) {
                 remarks.add(Remark.of(finding));
             }

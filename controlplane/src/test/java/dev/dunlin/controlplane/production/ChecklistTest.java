@@ -10,7 +10,9 @@ import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.base.service.ReceivedReport;
 import dev.dunlin.base.service.ServiceReport;
+import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.health.HealthChecks;
+import dev.dunlin.controlplane.health.Remedy;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot.Report;
 import dev.dunlin.controlplane.nodeclient.NodeDetails;
@@ -161,6 +163,23 @@ class ChecklistTest {
                 .filter(Remark::fails)
                 .map(remark -> remark.remedy().line())
                 .toList();
+    }
+
+    @Test
+    void givenAnExpectedLoss_whenTheHealthItemPasses_thenItStillShowsTheLoss() {
+        var loss =
+                new Finding(
+                        Finding.Check.DATA_LOST,
+                        Finding.Severity.INFO,
+                        "node",
+                        "lost",
+                        Remedy.NONE);
+        var snapshot = new ClusterSnapshot(new Topology(view(0)), Map.of());
+
+        Checklist.Item health = Checklist.run(snapshot, Map.of(), List.of(loss)).getFirst();
+
+        assertThat(health.result()).isEqualTo("pass");
+        assertThat(health.remarks()).map(Remark::id).containsExactly("DATA_LOST");
     }
 
     @Test

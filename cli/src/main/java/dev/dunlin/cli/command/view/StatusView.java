@@ -51,6 +51,8 @@ public final class StatusView {
                 .append(" served   ")
                 .append(status.getOpenSlots())
                 .append(" open\n");
+        Health.loss(status.getFindingsList())
+                .ifPresent(loss -> text.append("Data     lost; ").append(loss).append('\n'));
         var endpoints = status.getEndpoints();
         if (status.hasEndpoints()) {
             text.append("URLs     ")

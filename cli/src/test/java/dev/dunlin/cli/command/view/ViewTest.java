@@ -363,6 +363,15 @@ class ViewTest {
     }
 
     @Test
+    void givenTheExpectedLossOfACache_whenTheStatusIsShown_thenItIsNotHealthy() {
+        var loss = Finding.newBuilder().setId("DATA_LOST").setSeverity(Severity.SEVERITY_INFO);
+        ClusterStatus status = status().toBuilder().clearFindings().addFindings(loss).build();
+
+        assertThat(StatusView.render(terminal(false, new ByteArrayOutputStream()), status))
+                .contains("DEGRADED", "lost; DATA_LOST is reported until you restore");
+    }
+
+    @Test
     void givenFindingsWithOneRemedy_whenShown_thenTheRemedyStandsOnce() {
         Finding down = status().getFindings(0);
         List<Finding> findings =
