@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Chooses the command for a cluster that does not heal by itself: one that can be undone if there is one, and else the recovery that loses least.
 record RecoveryAdvice(Survivors survivors, Inventory inventory) {
-    private static final String START_FIRST =
-            "start the nodes that are down; recover only if they are gone for good";
+    private static final int NAMES_MAX = 6;
 
     Remedy remedy() {
         ClusterSnapshot snapshot = survivors.snapshot();
@@ -56,7 +55,7 @@ record RecoveryAdvice(Survivors survivors, Inventory inventory) {
         String note =
                 survivors.silent().isEmpty()
                         ? "the newest copy of each stopped shard is promoted"
-                        : START_FIRST + survivors.doubt().map(doubt -> "; " + doubt).orElse("");
+                        : startFirst() + survivors.doubt().map(doubt -> "; " + doubt).orElse("");
         if (doubtful.isEmpty()) {
             return Remedy.clusterctl("recover").noting(Advice.of(note, otherCopies(shards, null)));
         }
@@ -105,6 +104,21 @@ record RecoveryAdvice(Survivors survivors, Inventory inventory) {
                                         : "")
                                 + (spares == 0 ? "" : "; HOST:PORT is an empty node"),
                         otherCopies(shards, source)));
+    }
+
+    /// The command of the advice gives these nodes up, so the step that gives up nothing comes before it.
+    private String startFirst() {
+        List<String> names =
+                survivors.silent().stream()
+                        .filter(node ->
+                                !survivors.isReplaced(node) && !survivors.isDeclaredLost(node))
+                        .map(ClusterNode::name)
+                        .toList();
+        return "first start the nodes that are down"
+                + (names.isEmpty() || names.size() > NAMES_MAX
+                        ? ""
+                        : " (" + String.join(", ", names) + ")")
+                + ", which keeps all data that they have stored; recover only if they are gone for good";
     }
 
     private static boolean hasNewestSurvivor(ShardCopies shard) {

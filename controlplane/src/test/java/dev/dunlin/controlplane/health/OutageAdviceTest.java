@@ -180,6 +180,14 @@ class OutageAdviceTest {
     }
 
     @Test
+    void givenALostShard_whenChecked_thenTheFirstAdviceIsToStartItsNodes() {
+        lose(1, 4);
+
+        assertThat(check().getFirst().remedy().note())
+                .startsWith("first start the nodes that are down (192.0.2.1:6379, 192.0.2.4:6379)");
+    }
+
+    @Test
     void givenTwoLostLosslessShards_whenChecked_thenEachNeedsASpare() {
         lossless = true;
         lose(1, 4, 2, 5);
