@@ -6,7 +6,6 @@ import static dev.dunlin.base.advice.Advice.clusterctl;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.events.EventRecorder;
-import dev.dunlin.controlplane.health.HealthChecks;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.topology.Durability;
@@ -21,6 +20,7 @@ import dev.dunlin.controlplane.v1.SetClusterNameRequest;
 import dev.dunlin.controlplane.v1.WatchStatusRequest;
 import dev.dunlin.controlplane.workflow.Changes;
 import dev.dunlin.controlplane.workflow.ClusterNames;
+import dev.dunlin.controlplane.workflow.ClusterObservation;
 import dev.dunlin.controlplane.workflow.Creations;
 import dev.dunlin.controlplane.workflow.plan.DurabilityChoice;
 import dev.dunlin.controlplane.workflow.plan.Refused;
@@ -126,12 +126,13 @@ public final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplB
         Replies.unary(observer, () -> status(changes.snapshot()));
     }
 
-    private ClusterStatus status(ClusterSnapshot snapshot) {
-        var running = runner.running();
+    private ClusterStatus status(ClusterSnapshot first) throws Refused {
+        var observed = ClusterObservation.confirmed(changes, first);
+        ClusterSnapshot snapshot = observed.snapshot();
         return ProtoMapper.status(
                 snapshot,
-                HealthChecks.run(snapshot, !running.isEmpty()),
-                running,
+                observed.findings(),
+                runner.running(),
                 upkeep.get(),
                 changes.drained(snapshot));
     }

@@ -4,6 +4,7 @@ package dev.dunlin.controlplane.health;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -16,6 +17,16 @@ public final class Findings {
     private static final Logger LOG = LoggerFactory.getLogger(Findings.class);
 
     private final List<Finding> found = new ArrayList<>();
+    private final Set<Finding.Check> passing;
+
+    public Findings() {
+        this(Set.of());
+    }
+
+    /// @param passing the checks that raise no alarm for now; see [Disagreements]
+    public Findings(Set<Finding.Check> passing) {
+        this.passing = passing;
+    }
 
     public void add(Finding finding) {
         found.add(finding);
@@ -46,7 +57,23 @@ public final class Findings {
 
     /// {@return all findings, the worst first}
     public List<Finding> list() {
-        return found.stream().sorted(Finding.ORDER).toList();
+        return found.stream().flatMap(this::unlessPassing).sorted(Finding.ORDER).toList();
+    }
+
+    /// An open slot remains a note, because clients are redirected meanwhile.
+    private Stream<Finding> unlessPassing(Finding finding) {
+        if (!passing.contains(finding.check())) {
+            return Stream.of(finding);
+        }
+        return finding.check() == Finding.Check.OPEN_SLOT
+                ? Stream.of(
+                        new Finding(
+                                finding.check(),
+                                Finding.Severity.INFO,
+                                finding.object(),
+                                finding.seen(),
+                                Remedy.NONE))
+                : Stream.empty();
     }
 
     /// The evidence lacks the exception's message, which may quote a node's secrets. So a support bundle can have it.

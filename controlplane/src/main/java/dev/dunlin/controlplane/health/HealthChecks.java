@@ -157,20 +157,13 @@ public final class HealthChecks {
     /// Finds slots that more than one node claims. Gossip normally resolves this by epoch. A
     /// conflict that lasts needs an operator.
     private void ownerConflicts() {
-        var claimed = SlotSet.EMPTY;
-        for (Report report : snapshot.reports().values()) {
-            if (report instanceof Report.Answered answered && answered.self().isPresent()) {
-                var own = answered.self().get().slots();
-                if (own.intersects(claimed)) {
-                    add(
-                            Check.OWNER_CONFLICT,
-                            Severity.ERROR,
-                            "slots " + own.intersect(claimed),
-                            "more than one node says it owns them",
-                            fix().noting("if it lasts longer than a minute"));
-                }
-                claimed = claimed.union(own);
-            }
+        for (SlotSet slots : Disagreements.contested(snapshot)) {
+            add(
+                    Check.OWNER_CONFLICT,
+                    Severity.ERROR,
+                    "slots " + slots,
+                    "more than one node says it owns them",
+                    fix().noting("if it lasts longer than a minute"));
         }
     }
 

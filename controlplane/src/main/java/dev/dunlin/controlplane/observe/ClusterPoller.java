@@ -4,10 +4,10 @@ package dev.dunlin.controlplane.observe;
 import dev.dunlin.controlplane.events.EventRecorder;
 import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.health.Findings;
-import dev.dunlin.controlplane.health.HealthChecks;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.workflow.Changes;
+import dev.dunlin.controlplane.workflow.ClusterObservation;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import dev.dunlin.controlplane.workflow.run.WorkflowRunner;
 import java.util.List;
@@ -133,7 +133,7 @@ public final class ClusterPoller implements AutoCloseable {
     private List<Finding> examine(ClusterSnapshot snapshot, boolean moving) {
         var findings = new Findings();
         findings.run("events", () -> events.polled(snapshot, moving));
-        HealthChecks.run(snapshot, moving).forEach(findings::add);
+        ClusterObservation.of(changes, snapshot, moving).findings().forEach(findings::add);
         return findings.list();
     }
 

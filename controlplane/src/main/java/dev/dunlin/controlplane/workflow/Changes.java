@@ -15,6 +15,7 @@ import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.base.config.Declaration;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
+import dev.dunlin.controlplane.health.Disagreements;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
@@ -81,6 +82,7 @@ public final class Changes {
     private final PlanCache plans;
     private final WorkflowRunner runner;
     private final boolean lowersCopies;
+    private final Disagreements disagreements = new Disagreements();
 
     public Changes(NodeClient client, KnownNodes known, PlanCache plans, WorkflowRunner runner) {
         this(client, known, plans, runner, true);
@@ -179,6 +181,10 @@ public final class Changes {
     /// {@return the members that are drained}
     public Set<NodeId> drained(ClusterSnapshot snapshot) {
         return runner.store().cordons().drained(snapshot);
+    }
+
+    Disagreements disagreements() {
+        return disagreements;
     }
 
     NodeClient client() {

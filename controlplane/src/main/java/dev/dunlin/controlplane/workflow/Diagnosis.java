@@ -22,11 +22,12 @@ public record Diagnosis(
         ClusterSnapshot snapshot, Optional<Inventory> inventory, Findings findings) {
     /// Asks the nodes, and blocks.
     public static Diagnosis of(Changes changes) throws Refused {
-        ClusterSnapshot snapshot = changes.snapshot();
-        var findings = new Findings();
+        var observed = ClusterObservation.confirmed(changes, changes.snapshot());
+        ClusterSnapshot snapshot = observed.snapshot();
+        var findings = new Findings(observed.passing());
         Optional<Inventory> inventory =
                 findings.attempt("copies", () -> changes.known().inventory(snapshot));
-        HealthChecks.run(snapshot, inventory, !changes.runner().running().isEmpty(), findings);
+        HealthChecks.run(snapshot, inventory, observed.moving(), findings);
         findings.collect("configuration", () -> configuration(changes, snapshot));
         findings.collect("machines and zones", () -> PlaceChecks.notes(snapshot));
         findings.collect("backups and rehearsals", () -> ProtectionChecks.notes(snapshot));

@@ -47,6 +47,15 @@ class FindingsPageTest {
             | `degraded`, the default | also the warnings `NODE_UNREACHABLE`, `NODE_FAILED`, `REPLICA_LINK_DOWN`, `SHARD_WITHOUT_REPLICA`, `OPEN_SLOT`, `KEEPERS_LOST`, `IN_SYNC_SET_INCOMPLETE`, `MIXED_DURABILITY`, `DATA_LOST`, `LOGGED_WRITES_FAILED` and `CHECK_FAILED` |
             | `warn` | every error and every warning |
 
+            Lost data is never called healthy. `DATA_LOST` is only a note in a [cache](../operate/cache.md), so `check` exits with 0 there, but its last line
+            names the loss, `status` says `DEGRADED`, and the JSON field `health` is `degraded`. That ends when you restore the keys or run `accept-data-loss`.
+
+            ## Disagreements during a change
+
+            Nodes hear of a slot's new owner one after the other, so they disagree for a moment in every migration. `OWNER_CONFLICT` and `VIEWS_DIFFER` are
+            therefore reported only if the same disagreement lasts: for 30 s while a workflow runs, and otherwise for a second, which `check` and `status` wait
+            for. Without a workflow, `OPEN_SLOT` is a note for that second. While a node does not answer and no workflow runs, all three are reported at once.
+
             ## Findings of every check
 
             Commands in the last column are those of [`clusterctl`](clusterctl.md), unless they name another program or are in capitals, as Redis commands are.
@@ -233,13 +242,13 @@ class FindingsPageTest {
                     "Some slots have no owner.",
                     "Run `redis-cli --cluster fix`, or in lossless mode `clusterctl durability`. For an empty node, [create the cluster](../operate/scaling.md#create-a-cluster-from-running-nodes).");
             case OWNER_CONFLICT -> row("ERROR",
-                    "More than one node claims the same slots.",
+                    "More than one node claims the same slots, and [that lasts](#disagreements-during-a-change).",
                     "The higher epoch normally wins by itself. After a minute, run `redis-cli --cluster fix`, or in lossless mode `clusterctl durability`.");
-            case OPEN_SLOT -> row("WARN; INFO during a workflow",
+            case OPEN_SLOT -> row("WARN; INFO during a workflow or a running migration",
                     "A slot is migrating or importing.",
                     "Run the `reshard` command that `check` prints.");
             case VIEWS_DIFFER -> row("WARN",
-                    "A node disagrees with the others about the nodes of the cluster, their roles or the owners of slots.",
+                    "A node disagrees with the others about the nodes of the cluster, their roles or the owners of slots, and [that lasts](#disagreements-during-a-change).",
                     "Check again. It clears within seconds, unless the node is partitioned.");
             case CLUSTER_DOWN -> row("ERROR",
                     "Nodes report `cluster_state:fail`, and serve no clients.",
