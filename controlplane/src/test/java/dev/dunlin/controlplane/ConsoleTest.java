@@ -195,6 +195,17 @@ class ConsoleTest {
     }
 
     @Test
+    void givenAStreamWithoutAMessage_whenItStaysQuiet_thenItsReaderLearnsThatItIsAlive()
+            throws IOException {
+        start();
+
+        try (Socket socket = open("POST /api/v1/EventService/Watch", "", LOCAL, JSON)) {
+            var reader = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+            assertThat(reader.readLine()).startsWith("HTTP/1.1 200");
+        }
+    }
+
+    @Test
     void givenAClientCa_whenACallerHasNoCertificate_thenItIsRefused() throws IOException {
         var issued = new Authority(Files.createDirectory(temp.resolve("ca"))).issue("console");
         start(

@@ -123,9 +123,11 @@ final class GatewayCall<Q, R> extends ServerCall<Q, R> {
         return answered;
     }
 
-    /// Sends an empty line in a quiet stream, so that readers and proxies know that it is alive. Call it on the channel's loop.
+    /// Sends an empty line in a quiet stream, also before its first message, so that readers and proxies know that it is alive. Call it on the
+    /// channel's loop.
     void onIdle() {
-        if (streaming) {
+        if (!getMethodDescriptor().getType().serverSendsOneMessage()) {
+            beginStream();
             Responses.chunk(channel, "\n");
         }
     }
