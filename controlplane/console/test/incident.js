@@ -170,7 +170,7 @@ const replies = () => ({
       address: address(4),
       timeMs: `${NOW + n}`,
       durationMicroseconds: `${9000 - n}`,
-      arguments: [],
+      arguments: [btoa('0123456789abcdef'.repeat(8))],
       clientName: 'reports',
     })),
   },

@@ -155,6 +155,7 @@ export async function thousandNodes(tab, filesUrl) {
       const { ms, elements } = await tab.page.evaluate(() => ({ ms: performance.now(), elements: document.querySelectorAll('*').length }));
       // The time depends on the machine. The size of the page is what keeps it short.
       assert.ok(elements < 2000, `${name} has ${elements} elements`);
+      await tab.checkLayout(name);
       console.log(`1,000 nodes: ${name} after ${Math.round(ms)} ms, ${elements} elements`);
     }
     assert.deepEqual(tab.errors, []);

@@ -3,6 +3,10 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import axe from 'axe-core';
+import { layoutFaults } from './layout.js';
+
+const DESKTOP = { width: 1280, height: 860 };
+const PHONE = { width: 360, height: 740 };
 
 /** A program and its arguments, in which a shell finds no syntax. */
 const SHELL_LINE = /^(clusterctl|redis-cli|helm)( ([\w@%+=:,./-]|'[^']*'|\\'|\$(?='))+)+$/;
@@ -23,7 +27,7 @@ export class Tab {
 
   /** @param {import('playwright-core').Browser} browser @param {string} [pictures] */
   static async open(browser, pictures) {
-    return new Tab(await browser.newPage({ viewport: { width: 1280, height: 860 }, ignoreHTTPSErrors: true }), pictures);
+    return new Tab(await browser.newPage({ viewport: DESKTOP, ignoreHTTPSErrors: true }), pictures);
   }
 
   /** @param {string} url @param {string} token */
@@ -45,7 +49,17 @@ export class Tab {
   /** @param {string | RegExp} text */
   see = (text) => this.page.getByText(text).filter({ visible: true }).first().waitFor();
 
-  /** Runs axe-core in both themes, and fails on its serious findings and on any error so far. @param {string} name */
+  /** Fails if something is off screen or a word is broken, on a phone or on a desktop. @param {string} name */
+  async checkLayout(name) {
+    const { page } = this;
+    for (const size of [PHONE, DESKTOP]) {
+      await page.setViewportSize(size);
+      if (this.pictures && size === PHONE) await page.screenshot({ path: join(this.pictures, `${name}-phone.png`), fullPage: true });
+      assert.deepEqual(await page.evaluate(layoutFaults), [], `${name}, ${size.width} px`);
+    }
+  }
+
+  /** Checks the layout, runs axe-core in both themes, and fails on its serious findings and on any error so far. @param {string} name */
   async check(name) {
     const { page } = this;
     if (!(await page.evaluate('"axe" in window'))) await page.evaluate(axe.source);
@@ -62,6 +76,7 @@ export class Tab {
       await page.locator('aside button', { hasText: 'theme' }).dispatchEvent('click');
       await page.locator('aside button', { hasText: theme === 'light' ? 'Light theme' : 'Dark theme' }).waitFor();
     }
+    await this.checkLayout(name);
     assert.deepEqual(this.errors, [], name);
     assert.equal(await page.locator('main img').count(), 0, 'a name has become markup');
     for (const line of await page.locator('.command').allTextContents())
