@@ -12,8 +12,15 @@ interface Page {
 }
 /** Starts a page, and returns the function that describes its present content. */
 type PageSetup = (page: Page) => (status: Api.ClusterStatus) => Child;
+/** When something was learned: by the browser's clock, and by the counters in `state`. */
+interface Stamp {
+  localMs: number;
+  connections: number;
+  conditions: number;
+}
 interface Loaded<T> {
   value?: T;
+  stamp?: Stamp;
   error?: Error;
 }
 interface Change {

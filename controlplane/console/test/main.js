@@ -13,6 +13,7 @@ import { changeSetting, lookAround, loseProcesses, rebalance, viewOnly } from '.
 import { stalls } from './stalls.js';
 import { Tab } from './tab.js';
 import { traffic } from './traffic.js';
+import { truthfulPages } from './truth.js';
 
 const {
   values,
@@ -45,6 +46,7 @@ try {
   cluster.stopLoad();
   assert.equal(await cluster.missingKeys(), 0);
   await changeSetting(tab);
+  await truthfulPages(await Tab.open(browser, values.pictures), cluster.url);
   await thousandNodes(await Tab.open(browser), cluster.url);
   await incident(await Tab.open(browser, values.pictures), cluster.url);
   await stalls(await Tab.open(browser, values.pictures), cluster.url);

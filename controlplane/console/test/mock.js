@@ -10,13 +10,20 @@ import { text } from 'node:stream/consumers';
 /** @template T @param {number} length @param {(index: number) => T} make */
 export const list = (length, make) => Array.from({ length }, (_, index) => make(index));
 
+/** @param {unknown} result */
+const line = (result) => `${JSON.stringify({ result })}\n`;
+
 /** The caller may change `replies` at any time. @param {Replies} replies @param {string} filesUrl */
 export async function serve(replies, filesUrl) {
   /** The latest request to each method. @type {Map<string, Record<string, unknown>>} */
   const requests = new Map();
+  /** The open streams. @type {Map<import('node:http').ServerResponse, string>} */
+  const streams = new Map();
+  let down = false;
   const server = createServer(async (request, response) => {
     const method = /** @type {keyof Api.Replies} */ (request.url?.replace('/api/v1/', ''));
     const reply = replies[method];
+    if (down) return void response.writeHead(502).end('Bad Gateway');
     if (!reply) {
       const file = await fetch(filesUrl + request.url);
       response.writeHead(file.status, { 'content-type': file.headers.get('content-type') ?? '' }).end(await file.text());
@@ -25,9 +32,13 @@ export async function serve(replies, filesUrl) {
     requests.set(method, JSON.parse(await text(request)));
     if (Array.isArray(reply)) {
       const socket = response.writeHead(200);
-      socket.write(reply.map((result) => `${JSON.stringify({ result })}\n`).join(''));
+      socket.write(reply.map(line).join(''));
+      streams.set(response, method);
       const keepAlive = setInterval(() => socket.write('\n'), 5000);
-      response.on('close', () => clearInterval(keepAlive));
+      response.on('close', () => {
+        clearInterval(keepAlive);
+        streams.delete(response);
+      });
     } else {
       response.writeHead('error' in reply ? 409 : 200).end(JSON.stringify(reply));
     }
@@ -38,5 +49,12 @@ export async function serve(replies, filesUrl) {
     server.closeAllConnections();
     server.close();
   };
-  return { url: `http://127.0.0.1:${port}`, requests, close, disconnect: () => server.closeAllConnections() };
+  /** Sends a message to the open streams of a method. @template {keyof Api.Replies} M @param {M} method @param {Part<Api.Replies[M]>} result */
+  const push = (method, result) => streams.forEach((open, socket) => open === method && socket.write(line(result)));
+  /** Answers as a proxy does while its control plane is stopped. @param {boolean} stopped */
+  const setDown = (stopped) => {
+    down = stopped;
+    if (stopped) server.closeAllConnections();
+  };
+  return { url: `http://127.0.0.1:${port}`, requests, push, setDown, close, disconnect: () => server.closeAllConnections() };
 }

@@ -19,6 +19,14 @@ const REFUSALS = {
 const CAUSES = ['BUS_LINK_REFUSED', 'SHARD_LOST', 'MAJORITY_LOST', 'SHARD_STOPPED', 'KEEPERS_LOST'];
 const EFFECTS = ['CLUSTER_DOWN', 'SLOTS_UNCOVERED', 'NODE_UNREACHABLE', 'NODE_FAILED'];
 
+/** How each finding of lost writes ends. Health.java has the same ids. @type {Record<string, string>} */
+const LOSSES = {
+  DATA_LOST: 'This is shown until you restore the keys or accept the loss.',
+  LOGGED_WRITES_FAILED: 'This is shown until you run BGREWRITEAOF.',
+};
+
+/** @param {Api.Finding} finding */
+export const isLoss = ({ id }) => id in LOSSES;
 /** A member that has lost its address goes by the start of its id. @param {Api.Node} node */
 export const address = (node) => (node.host ? `${node.host}:${node.port}` : node.id.slice(0, 8));
 /** @param {Api.Node} node */
@@ -96,11 +104,15 @@ function withChange(finding) {
   return ['', '--dry-run'].includes(argument) ? { ...finding, change: rebalance('slots') } : finding;
 }
 
-/** The worst first. @param {Api.ClusterStatus} status @param {Api.RecentLoad | undefined} load */
+/** The loss of a cache is only a note, so that scripts go on. A person must still see it. @param {Api.Finding} finding @returns {Api.Finding} */
+const withLossAsWarning = (finding) =>
+  isLoss(finding) && finding.severity === 'SEVERITY_INFO' ? { ...finding, severity: 'SEVERITY_WARN' } : finding;
+
+/** The worst first, and a loss before others of its severity. @param {Api.ClusterStatus} status @param {Api.RecentLoad | undefined} load */
 export function findingsOf(status, load) {
   const order = ['SEVERITY_ERROR', 'SEVERITY_WARN', 'SEVERITY_INFO'];
-  return [...hotShard(status, load), ...status.findings.map(withChange)].sort(
-    (a, b) => order.indexOf(a.severity) - order.indexOf(b.severity),
+  return [...hotShard(status, load), ...status.findings.map(withLossAsWarning).map(withChange)].sort(
+    (a, b) => order.indexOf(a.severity) - order.indexOf(b.severity) || Number(isLoss(b)) - Number(isLoss(a)),
   );
 }
 
@@ -122,7 +134,15 @@ export function failurePointsIn(status, zone) {
   return status.findings.filter(({ id, object }) => id === 'SINGLE_POINT_OF_FAILURE' && places.has(object));
 }
 
-/** @param {Api.ClusterStatus} status @param {Finding[]} findings @returns {{tone: Tone, text: string}} */
+/** The nodes refuse all slots soon after some have lost their primary, so the verdict gives both numbers. @param {Api.ClusterStatus} status */
+function downText(status) {
+  const orphaned = SLOT_COUNT - status.nodes.filter(answers).reduce((sum, node) => sum + node.slotCount, 0);
+  return orphaned > 0 && orphaned < SLOT_COUNT
+    ? `The cluster is down: ${whole(orphaned)} slots have no working primary, so it refuses all 16,384.`
+    : 'The cluster is down: no slot is being served.';
+}
+
+/** @param {Api.ClusterStatus} status @param {Finding[]} findings @returns {{tone: Tone, text: string, until?: string}} */
 export function verdict(status, findings) {
   const down = status.nodes.filter((node) => !isOnline(node)).length;
   const warnings = findings.filter((finding) => finding.severity === 'SEVERITY_WARN').length;
@@ -130,10 +150,15 @@ export function verdict(status, findings) {
     .filter((finding) => finding.severity === 'SEVERITY_ERROR')
     .map((finding) => REFUSALS[finding.id])
     .find(Boolean);
-  if (status.slotsOk === 0) return { tone: 'bad', text: 'The cluster is down: no slot is being served.' };
+  if (status.slotsOk === 0) return { tone: 'bad', text: downText(status) };
   if (status.slotsOk < SLOT_COUNT)
     return { tone: 'bad', text: `${whole(SLOT_COUNT - status.slotsOk)} of 16,384 slots are not being served.` };
   if (refusal) return { tone: 'bad', text: refusal };
+  const loss = status.findings.find(isLoss);
+  if (loss) {
+    const tone = loss.severity === 'SEVERITY_INFO' && status.healthy ? 'warn' : 'bad';
+    return { tone, text: 'All slots are served, but data was lost.', until: LOSSES[loss.id] };
+  }
   if (down > 0)
     return { tone: status.healthy ? 'warn' : 'bad', text: `All slots are served, but ${count(down, 'node')} cannot be reached.` };
   if (!status.healthy) return { tone: 'bad', text: 'All slots are served, but the cluster has errors.' };

@@ -5,7 +5,7 @@ import { h } from './dom.js';
 import { detailsOf } from './event-details.js';
 import { date, words } from './format.js';
 import { dropOldest } from './stalls.js';
-import { poll, redraw, whileVisible } from './state.js';
+import { confirmCurrent, poll, redraw, whileVisible } from './state.js';
 import { badge, facts, muted } from './widgets.js';
 
 const EVENTS_MAX = 1000;
@@ -39,11 +39,13 @@ export function followEvents(signal) {
   const events = [];
   const watch = poll(signal, 2000, async () => {
     const visible = whileVisible(signal);
-    await stream('EventService/Watch', { limit: EVENTS_MAX, after: events.at(-1)?.number }, visible, (event) => {
-      watch.error = undefined;
+    /** @param {Api.Event} event */
+    const keep = (event) => {
       if (events.push(event) > EVENTS_MAX) dropOldest(events);
       redraw();
-    }).catch((error) => {
+    };
+    const request = { limit: EVENTS_MAX, after: events.at(-1)?.number };
+    await stream('EventService/Watch', request, visible, keep, () => confirmCurrent(watch)).catch((error) => {
       if (!visible.aborted) throw error;
     });
   });

@@ -1,13 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows findings: as a list, and the cause of an outage as a banner.
-import { findingsOf, groupOutage, verdict } from './cluster.js';
+import { answers, findingsOf, groupOutage, isLoss, verdict } from './cluster.js';
 import { h } from './dom.js';
-import { capital, count, words } from './format.js';
+import { capital, count } from './format.js';
 import { review } from './review.js';
+import { state } from './state.js';
+import { titleOf } from './titles.js';
 import { badge, commandLine, muted, notice, planButton } from './widgets.js';
 
+/** A recovery gives up the nodes that are down, so it comes second to starting them. @param {Change | undefined} change */
+const isLastResort = (change) => change?.args[0] === 'recover' && !!state.status?.nodes.some((node) => !answers(node));
+
 /** @param {Change} change */
-const reviewButton = (change) => planButton(change.propose ? 'Review the plan' : 'Review the options', change, '.primary');
+const reviewButton = (change) =>
+  planButton(change.propose ? 'Review the plan' : 'Review the options', change, isLastResort(change) ? '' : '.primary');
 
 /** What the cause has said already is left out. @param {Finding[]} related @param {string[]} said */
 function relatedList(related, said) {
@@ -22,7 +28,7 @@ function relatedList(related, said) {
       h(
         'div',
         {},
-        h('p', {}, h('strong', {}, words(id)), ' ', muted(object)),
+        h('p', {}, h('strong', {}, titleOf(id)), ' ', muted(object)),
         h('p', {}, capital(evidence)),
         isNew(note) && h('p', {}, muted(capital(note))),
         isNew(remedy) && commandLine(remedy),
@@ -35,6 +41,8 @@ function relatedList(related, said) {
 export function findingRow({ id, severity, object, evidence, remedy, note, change, related = [] }) {
   const label =
     severity === 'SEVERITY_ERROR' ? badge('bad', 'Error') : severity === 'SEVERITY_WARN' ? badge('warn', 'Warning') : badge('info', 'Note');
+  const lastResort = isLastResort(change);
+  const start = related.find(({ remedyArguments }) => remedyArguments[1] === 'up')?.remedy ?? '';
   return h(
     'li',
     {},
@@ -42,11 +50,13 @@ export function findingRow({ id, severity, object, evidence, remedy, note, chang
     h(
       'div',
       {},
-      h('h3', {}, words(id), ' ', muted(object)),
+      h('h3', {}, titleOf(id), ' ', muted(object)),
       h('p', {}, capital(evidence)),
-      note && h('p', {}, muted(capital(note))),
+      note && h('p', {}, lastResort ? h('strong', {}, capital(note)) : muted(capital(note))),
+      start && commandLine(start),
+      lastResort && h('p.otherwise', {}, muted('Only if the nodes are gone for good:')),
       remedy && commandLine(remedy),
-      related.length > 0 && relatedList(related, [remedy, note]),
+      related.length > 0 && relatedList(related, [remedy, note, start]),
     ),
     change && reviewButton(change),
   );
@@ -57,7 +67,7 @@ export function outageBanner(status, page) {
   const findings = findingsOf(status, undefined);
   const { tone, text } = verdict(status, findings);
   if (tone !== 'bad') return undefined;
-  const cause = groupOutage(findings).find((finding) => finding.severity === 'SEVERITY_ERROR');
+  const cause = groupOutage(findings).find((finding) => finding.severity === 'SEVERITY_ERROR') ?? findings.find(isLoss);
   const recovering = status.running.some((workflow) => workflow.kind === 'RECOVER');
   const reviewing = page === 'Plans' && review.current;
   return notice(
@@ -65,7 +75,15 @@ export function outageBanner(status, page) {
     h(
       'div.toolbar',
       {},
-      h('div', {}, h('p', {}, h('strong', {}, text)), cause && h('p', {}, `${words(cause.id)} (${cause.object}): ${cause.evidence}`)),
+      h(
+        'div',
+        {},
+        h('p', {}, h('strong', {}, text)),
+        cause && h('p', {}, `${titleOf(cause.id)} (${cause.object}): ${cause.evidence}`),
+        !recovering &&
+          isLastResort(cause?.change) &&
+          h('p', {}, 'First start the nodes that are down, which keeps all data that they have stored.'),
+      ),
       h(
         'div.actions',
         {},

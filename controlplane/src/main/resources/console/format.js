@@ -6,6 +6,7 @@ const SHORT = new Intl.NumberFormat('en', { maximumSignificantDigits: 3 });
 const CLOCK = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
 const ZONE = new Intl.DateTimeFormat('en-GB', { timeZoneName: 'shortOffset' });
 const DATE = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });
+const ACRONYMS = /\b(acl|aof|ca|cpu|gc|oom|rdb|tls|ttl)(s?)\b/g;
 
 /** @typedef {number | string} Numeric */
 
@@ -27,8 +28,17 @@ export const date = (unixMs) => DATE.format(Number(unixMs));
 export const count = (number, noun) => `${whole(number)} ${noun}${Number(number) === 1 ? '' : 's'}`;
 /** A host name at the start stays as it is. @param {string} text */
 export const capital = (text) => text.replace(/^[a-z](?=[a-z]*[,:;]?( |$))/, (first) => first.toUpperCase());
-/** `NODE_DOWN` becomes `Node down`. @param {string} name */
-export const words = (name) => capital(name.toLowerCase().replaceAll('_', ' '));
+/** `NODE_DOWN` becomes `Node down`, and `TLS_OFF` becomes `TLS off`. @param {string} name */
+export const words = (name) =>
+  capital(
+    name
+      .toLowerCase()
+      .replaceAll('_', ' ')
+      .replace(ACRONYMS, (_, acronym, plural) => acronym.toUpperCase() + plural),
+  );
+
+/** Such as `40 s ago`. @param {number} ms */
+export const ago = (ms) => (ms < 2000 ? 'just now' : `${duration(Math.floor(ms / 1000) * 1e6)} ago`);
 
 /** @param {Numeric} value */
 export function bytes(value) {

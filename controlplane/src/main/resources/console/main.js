@@ -3,7 +3,7 @@
 import { setToken, token } from './api.js';
 import { h, render } from './dom.js';
 import { outageBanner } from './findings.js';
-import { clock, clusterLabel, timeZone } from './format.js';
+import { ago, clock, clusterLabel, timeZone } from './format.js';
 import { node } from './pages/node.js';
 import { overview } from './pages/overview.js';
 import { plans } from './pages/plans.js';
@@ -14,7 +14,7 @@ import { timeline } from './pages/timeline.js';
 import { topology } from './pages/topology.js';
 import { traffic } from './pages/traffic.js';
 import { workflows } from './pages/workflows.js';
-import { changes, connect, redraw, state } from './state.js';
+import { changes, connect, oldestPollMs, redraw, state } from './state.js';
 import { badge, commandLine, empty, field, form, muted, notice } from './widgets.js';
 
 const PAGES = Object.entries({
@@ -30,6 +30,8 @@ const PAGES = Object.entries({
 });
 /** Links lead to these. They are not in the navigation. */
 const DETAIL_PAGES = Object.entries({ Node: node });
+/** The control plane polls every 5 s, and a quiet stream sends a line as often. */
+const LIVE_AGE_MS_MAX = 15_000;
 const root = document.documentElement;
 const app = /** @type {HTMLElement} */ (document.getElementById('app'));
 
@@ -74,6 +76,15 @@ function toggleTheme() {
   root.dataset.theme = root.dataset.theme === 'dark' ? 'light' : 'dark';
   localStorage.setItem('theme', root.dataset.theme);
   redraw();
+}
+
+/** The age of what the page keeps current by itself. Other results show their own. */
+function liveBadge() {
+  const [statusAgeMs, pollAgeMs] = [Date.now() - state.statusLocalMs, Date.now() - oldestPollMs()];
+  if (!state.status) return badge('warn', 'Not live');
+  if (state.link !== 'live' || statusAgeMs > LIVE_AGE_MS_MAX) return badge('warn', `Not live · updated ${ago(statusAgeMs)}`);
+  if (pollAgeMs > LIVE_AGE_MS_MAX) return badge('warn', `Partly live · some data is from ${ago(pollAgeMs)}`);
+  return badge('plain', `Live · ${clock(state.statusMs)} ${timeZone(state.statusMs)}`);
 }
 
 function lostLink() {
@@ -132,7 +143,7 @@ function frame() {
         {},
         h('h1', { tabindex: -1 }, shown?.title ?? 'Dunlin'),
         cluster && h('strong.cluster', { title: `Cluster id ${state.status?.cluster?.id}` }, cluster),
-        live ? badge('plain', `Live · ${clock(state.statusMs)} ${timeZone(state.statusMs)}`) : badge('warn', 'Not live'),
+        liveBadge(),
       ),
       lostLink(),
       // The overview starts with the same verdict.
@@ -156,5 +167,7 @@ addEventListener('hashchange', () => {
   redraw();
 });
 root.dataset.theme = localStorage.getItem('theme') ?? (matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light');
-connect(new AbortController());
+void connect(new AbortController());
+// Ages grow also when nothing arrives.
+setInterval(redraw, 1000);
 redraw();

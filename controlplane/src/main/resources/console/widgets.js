@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Small parts that several pages use.
 import { nextSteps } from './advice.js';
-import { ApiError } from './api.js';
+import { ApiError, NoAnswer } from './api.js';
 import { address } from './cluster.js';
 import { h } from './dom.js';
-import { capital, whole } from './format.js';
+import { ago, capital, clock, whole } from './format.js';
 import { openPlan } from './review.js';
-import { may, redraw } from './state.js';
+import { errorStamps, may, redraw, state } from './state.js';
+
+/** A poll renews its result within this time after a change, so a warning would only flicker. */
+const RENEWAL_MS = 2000;
 
 /** Each tone has a symbol too, so that colour is never the only difference. */
 export const SYMBOLS = { good: '✓', warn: '!', bad: '✕', info: 'i', plain: '' };
@@ -87,9 +90,10 @@ export function choice(label, options, chosen, choose) {
   );
 }
 
-/** A heading that begins with `#` marks a column of numbers. @param {string[]} headings @param {Child[][]} rows */
+/** A heading that begins with `#` marks a column of numbers. On a phone, each cell shows its own heading. @param {string[]} headings @param {Child[][]} rows */
 export function table(headings, rows) {
   const styles = headings.map((heading) => (heading.startsWith('#') ? '.number' : ''));
+  const labels = headings.map((heading) => heading.replace(/^#/, ''));
   return h(
     'table',
     {},
@@ -99,7 +103,7 @@ export function table(headings, rows) {
       h(
         'tr',
         {},
-        headings.map((heading, index) => h(`th${styles[index]}`, { scope: 'col' }, heading.replace(/^#/, ''))),
+        labels.map((label, index) => h(`th${styles[index]}`, { scope: 'col' }, label)),
       ),
     ),
     h(
@@ -109,7 +113,7 @@ export function table(headings, rows) {
         h(
           'tr',
           {},
-          row.map((cell, index) => h(`td${styles[index]}`, {}, cell)),
+          row.map((cell, index) => h(`td${styles[index]}`, { 'data-label': labels[index] }, cell)),
         ),
       ),
     ),
@@ -131,14 +135,29 @@ export function pager(step) {
   ];
 }
 
+/** Says how old a result or an error is, and warns if the cluster has changed since. @param {Stamp | undefined} stamp */
+export const age = (stamp) =>
+  stamp &&
+  h(
+    'p.age',
+    {},
+    muted(`As of ${clock(stamp.localMs)}, ${ago(Date.now() - stamp.localMs)}`),
+    stamp.conditions !== state.conditions && Date.now() - stamp.localMs > RENEWAL_MS && badge('warn', 'The cluster has changed since'),
+  );
+
 /** @param {Error | undefined} error */
 export function failure(error) {
+  const stamp = error && errorStamps.get(error);
+  // A poll tries again by itself, but what the user has asked for is never repeated unasked.
+  if (error instanceof NoAnswer && stamp && stamp.connections !== state.connections)
+    return notice('plain', `The connection was interrupted at ${clock(stamp.localMs)}, and is back. Try again.`);
   const next = error instanceof ApiError && nextSteps(error.detail);
-  return error && notice('bad', h('p', {}, capital(error.message)), next);
+  return error && notice('bad', h('p', {}, capital(error.message)), next, age(stamp));
 }
 
-/** @template T @param {Loaded<T>} source @param {string} waiting @param {(value: T) => Child} view */
+/** Shows a result with its age, or its error. @template T @param {Loaded<T>} source @param {string} waiting @param {(value: T) => Child} view */
 export const loaded = (source, waiting, view) => [
   failure(source.error),
+  !!source.value && age(source.stamp),
   source.value ? view(source.value) : !source.error && empty(waiting),
 ];

@@ -29,10 +29,10 @@ export function overview({ signal }) {
   const charts = metrics();
   return (status) => {
     const findings = findingsOf(status, load.error ? undefined : load.value);
-    const { tone, text } =
+    const { tone, text, until } =
       state.link === 'live'
         ? verdict(status, findings)
-        : { tone: /** @type {Tone} */ ('warn'), text: 'The present state of the cluster is unknown.' };
+        : { tone: /** @type {Tone} */ ('warn'), text: 'The present state of the cluster is unknown.', until: undefined };
     const shards = owningShards(status);
     const keys = shards.reduce((sum, shard) => sum + Number(shard.primary.keys ?? 0), 0);
     const silent = status.nodes.filter((node) => !answers(node)).length;
@@ -48,13 +48,13 @@ export function overview({ signal }) {
         `section.verdict.${tone}`,
         {},
         h('b', { 'aria-hidden': 'true' }, SYMBOLS[tone]),
-        h('div', {}, h('h2', { 'aria-live': 'polite' }, text), h('p', {}, summary.join(' · '))),
+        h('div', {}, h('h2', { 'aria-live': 'polite' }, text), until && h('p', {}, until), h('p', {}, summary.join(' · '))),
       ),
       h(
         'div.stack',
         {},
         status.upkeep && notice('info', capital(status.upkeep)),
-        load.error && notice('warn', `The load of the shards is unknown: ${load.error.message}`),
+        load.error && state.link === 'live' && notice('warn', `The load of the shards is unknown: ${load.error.message}`),
         events.watch.error && state.link === 'live' && notice('warn', `The charts lack events: ${events.watch.error.message}`),
         status.running.map((workflow) =>
           notice(

@@ -27,7 +27,12 @@ const itemRow = ({ name, result, requirement, findings }) =>
     'li',
     {},
     h('div', {}, badge(result === 'pass' ? 'good' : result === 'fail' ? 'bad' : 'warn', capital(result))),
-    h('div', {}, h('h3', {}, name, ' ', muted(requirement)), findings.length > 0 && h('ul.rows.findings', {}, findings.map(findingRow))),
+    h(
+      'div',
+      {},
+      h('h3', {}, words(name), ' ', muted(requirement)),
+      findings.length > 0 && h('ul.rows.findings', {}, findings.map(findingRow)),
+    ),
   );
 
 /** @param {Api.GetChecklistResponse} checklist */
