@@ -8,12 +8,16 @@ import { state } from './state.js';
 import { titleOf } from './titles.js';
 import { badge, commandLine, muted, notice, planButton } from './widgets.js';
 
-/** A recovery gives up the nodes that are down, so it comes second to starting them. @param {Change | undefined} change */
-const isLastResort = (change) => change?.args[0] === 'recover' && !!state.status?.nodes.some((node) => !answers(node));
+/**
+ * A recovery gives up the nodes that are down, so it comes second to starting them. Held slots belong to one that has already begun.
+ * @param {Pick<Finding, 'id' | 'change'> | undefined} finding
+ */
+const isLastResort = (finding) =>
+  finding?.change?.args[0] === 'recover' && finding.id !== 'SLOTS_HELD' && !!state.status?.nodes.some((node) => !answers(node));
 
-/** @param {Change} change */
-const reviewButton = (change) =>
-  planButton(change.propose ? 'Review the plan' : 'Review the options', change, isLastResort(change) ? '' : '.primary');
+/** @param {Change} change @param {boolean} lastResort */
+const reviewButton = (change, lastResort) =>
+  planButton(change.propose ? 'Review the plan' : 'Review the options', change, lastResort ? '' : '.primary');
 
 /** What the cause has said already is left out. @param {Finding[]} related @param {string[]} said */
 function relatedList(related, said) {
@@ -41,7 +45,7 @@ function relatedList(related, said) {
 export function findingRow({ id, severity, object, evidence, remedy, note, change, related = [] }) {
   const label =
     severity === 'SEVERITY_ERROR' ? badge('bad', 'Error') : severity === 'SEVERITY_WARN' ? badge('warn', 'Warning') : badge('info', 'Note');
-  const lastResort = isLastResort(change);
+  const lastResort = isLastResort({ id, change });
   const start = related.find(({ remedyArguments }) => remedyArguments[1] === 'up')?.remedy ?? '';
   return h(
     'li',
@@ -58,7 +62,7 @@ export function findingRow({ id, severity, object, evidence, remedy, note, chang
       remedy && commandLine(remedy),
       related.length > 0 && relatedList(related, [remedy, note, start]),
     ),
-    change && reviewButton(change),
+    change && reviewButton(change, lastResort),
   );
 }
 
@@ -81,14 +85,14 @@ export function outageBanner(status, page) {
         h('p', {}, h('strong', {}, text)),
         cause && h('p', {}, `${titleOf(cause.id)} (${cause.object}): ${cause.evidence}`),
         !recovering &&
-          isLastResort(cause?.change) &&
+          isLastResort(cause) &&
           h('p', {}, 'First start the nodes that are down, which keeps all data that they have stored.'),
       ),
       h(
         'div.actions',
         {},
         recovering ? h('a', { href: '#/workflows' }, 'A recovery is running') : h('a', { href: '#/overview' }, 'All findings'),
-        !recovering && !reviewing && cause?.change && reviewButton(cause.change),
+        !recovering && !reviewing && cause?.change && reviewButton(cause.change, isLastResort(cause)),
       ),
     ),
   );
