@@ -270,6 +270,7 @@ def disk_full(book: Runbook, lossless: bool, fail_over: bool) -> None:
     if fail_over:
         # This nodes.conf is short, so the node overwrites it in place and keeps running.
         wait_for("the old primary is a replica", lambda: "role:slave" in cluster[1].reply("INFO", "replication"))
+    book.paste("sizes", "dir_free_bytes", "aof_current_size", "repl_spill_bytes")
     book.set(DIR=cluster[1].dir)
     book.paste("usage")
     (disk / "other").unlink()
