@@ -96,9 +96,11 @@ nav:
   - Runbooks:
       - Start here: docs/runbooks/README.md
       - Node lost: docs/runbooks/node-lost.md
+      - Zone down: docs/runbooks/zone-lost.md
       - Shard lost: docs/runbooks/shard-lost.md
       - Majority lost: docs/runbooks/majority-lost.md
       - Region lost: docs/runbooks/region-lost.md
+      - Deleted keys: docs/runbooks/deleted-keys.md
       - Undo FLUSHALL with an archive: docs/runbooks/flushall-with-archive.md
       - Undo FLUSHALL without an archive: docs/runbooks/flushall-without-archive.md
       - Disk full: docs/runbooks/disk-full.md

@@ -74,10 +74,12 @@ class Node:
 
 
 class Cluster:
-    """Three shards, whose primaries are the nodes 1 to 3. `data` is what was written, and has not been given up."""
+    """Three shards, whose primaries are the nodes 1 to 3. `data` is what was written, and has not been given up. `zones` has a letter for each node."""
 
-    def __init__(self, *directives: str, replicas: int = 1, lossless: bool | None = None, name: str = "shop", network: str = "10.0.0") -> None:
-        self.name, self.network, self.directives = name, network, directives
+    def __init__(
+        self, *directives: str, replicas: int = 1, lossless: bool | None = None, name: str = "shop", network: str = "10.0.0", zones: str = ""
+    ) -> None:
+        self.name, self.network, self.directives, self.zones = name, network, directives, zones
         self.nodes: dict[int, Node] = {}
         self.data: dict[str, str] = {}
         addresses = [node.address for node in self.start(*range(1, 4 + 3 * replicas))]
@@ -98,7 +100,8 @@ class Cluster:
             if number in self.nodes:
                 self[number].start()
             else:
-                self.nodes[number] = Node(f"{self.network}.{number}", self.directives)
+                zone = (f"availability-zone {self.zones[number - 1]}",) if self.zones else ()
+                self.nodes[number] = Node(f"{self.network}.{number}", self.directives + zone)
         for number in numbers:
             self[number].await_start()
         return [self[number] for number in numbers]

@@ -4,6 +4,7 @@
 import re
 import shutil
 from collections.abc import Callable
+from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
 
@@ -47,6 +48,32 @@ def node_emptied(book: Runbook) -> None:
     book.watch("check", "DATA_LOST", status=UNHEALTHY)
     book.paste("accept")
     book.watch("check")
+    cluster.read_back()
+
+
+def zone_lost(book: Runbook) -> None:
+    cluster = Cluster(zones="abcabcbc")
+    cluster.write("order")
+    replica = cluster[cluster.replica_of(1)]
+    cluster.kill(1, 4)
+    wait_for("the failover", lambda: replica.info("role") == "master")
+    book.watch("check", "NODE_UNREACHABLE", "SHARD_WITHOUT_REPLICA", status=UNHEALTHY)
+    cluster.write("later", 300)
+    book.paste("backup")
+    cluster.start(7, 8)
+    book.paste("add")
+    book.paste("status")
+    # With the two temporary replicas, the cluster survives one more failure at a time.
+    for failed, returned in ((7, 1), (8, 4)):
+        cluster.kill(failed)
+        wait_for("the failure is agreed", lambda: replica.reply("CLUSTER", "NODES").count(",fail ") == 3)
+        cluster.write(f"without-{failed}", 300)
+        cluster.start(returned)
+        wait_for("the node has rejoined", lambda: all(node.info("role") == "slave" for node in cluster.running() if node in (cluster[1], cluster[4])))
+        cluster.await_replicas()
+    book.paste("remove")
+    book.paste("fail-back")
+    book.watch("verify", "EQUAL")
     cluster.read_back()
 
 
@@ -249,6 +276,55 @@ def flushall_with_backup(book: Runbook) -> None:
     cluster.read_back()
 
 
+def deleted_keys(book: Runbook) -> None:
+    """Undoes the same mistake from each of the three sources."""
+    cluster = Cluster(replicas=0)
+    backed_up = cluster.write("order") | cluster.write("session", 30)
+    cluster.ctl("backup", "/srv/backups")
+    cluster.start_archiver()
+    client = cluster.client()
+    cluster.data |= {"order:100": "changed since the backup", "order:3000": "created since the backup"}
+    client.mset_nonatomic({key: cluster.data[key] for key in ("order:100", "order:3000")})
+    client.delete("order:7", "session:1")
+    cluster.give_up(["order:7", "session:1", "order:8", "session:2"])
+    mistake = [f"order:{number}" for number in (*range(100, 150), 3000)]
+    cluster.await_archive("session:1")
+    book.set(SINCE=datetime.now(UTC).isoformat())
+    for key in (*mistake[:25], "order:8", "session:2", *mistake[25:]):
+        client.delete(key)
+    cluster.data["order:101"] = "written since the mistake"
+    client.set("order:101", cluster.data["order:101"])
+    cluster.await_archive(list(cluster.write("new", 30))[-1])
+    book.set(UNTIL=datetime.now(UTC).isoformat())
+    missing = [key for key in mistake if key != "order:101"]
+    book.paste("stop-rewrites")
+    book.paste("choose")
+
+    for number in (1, 2, 3):
+        shutil.rmtree("rescue", ignore_errors=True)
+        book.set(DIR=cluster[number].dir)
+        file, offset, _ = next(line for line in book.paste("copy").splitlines() if line.split("-")[-1] in mistake).split("-")
+        book.set(FILE=file, OFFSET=offset)
+        book.paste("merge")
+    book.paste("delete-again")
+    cluster.read_back()
+
+    client.delete(*missing)
+    advice = book.watch("history", "To undo all matching writes")
+    book.set(BEFORE=find(r"--to-time (\S+)", advice), LAST=find(r"--undo-until (\S+)", advice))
+    book.paste("undo")
+    cluster.read_back()
+
+    client.delete(*missing)
+    book.set(BACKUP="/srv/backups/" + find(r"(\d{8}T[\d.]+Z)", book.paste("list")))
+    book.paste("restore")
+    cluster.data["order:100"] = backed_up["order:100"]
+    cluster.give_up(["order:3000"])
+    book.paste("verify")
+    book.paste("resume")
+    cluster.read_back()
+
+
 def disk_full(book: Runbook, lossless: bool, fail_over: bool) -> None:
     disk = Path("10.0.0.1")
     disk.mkdir()
@@ -372,6 +448,7 @@ SCENARIOS: dict[str, tuple[str, Callable[[Runbook], None]]] = {
     "node-lost": ("node-lost", partial(node_lost, lossless=False)),
     "node-lost-lossless": ("node-lost", partial(node_lost, lossless=True)),
     "node-emptied": ("node-lost", node_emptied),
+    "zone-lost": ("zone-lost", zone_lost),
     "shard-lost": ("shard-lost", shard_lost),
     "shard-lost-lossless": ("shard-lost", shard_lost_with_archive),
     "shard-lost-no-backup": ("shard-lost", shard_lost_without_backup),
@@ -380,6 +457,7 @@ SCENARIOS: dict[str, tuple[str, Callable[[Runbook], None]]] = {
     "replicas-lost": ("majority-lost", replicas_lost),
     "shard-stopped": ("majority-lost", shard_stopped),
     "region-lost": ("region-lost", region_lost),
+    "deleted-keys": ("deleted-keys", deleted_keys),
     "flushall-undo": ("flushall-with-archive", partial(flushall_with_archive, lossless=False, roll_back=False)),
     "flushall-roll-back-lossless": ("flushall-with-archive", partial(flushall_with_archive, lossless=True, roll_back=True)),
     "flushall-aof": ("flushall-without-archive", partial(flushall_with_aof, lossless=False)),
