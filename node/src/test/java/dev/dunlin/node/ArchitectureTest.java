@@ -109,6 +109,13 @@ class ArchitectureTest {
                     .because("they are written and read by tools and other servers too");
 
     @ArchTest
+    static final ArchRule THE_ENDS_OF_A_LINK_KNOW_NO_OTHER =
+            slices().matching(ROOT + ".replication.(primary|replica)")
+                    .should()
+                    .notDependOnEachOther()
+                    .because("each is read alone; what they need of each other is in Roles");
+
+    @ArchTest
     static final ArchRule PERSISTENCE_KNOWS_NO_CLIENT =
             noClasses()
                     .that()
@@ -369,19 +376,19 @@ class ArchitectureTest {
                     "persistence.aof.HistoryTrack",
                     "relay.PrimaryRoute",
                     "sentinel.SentinelView",
-                    "replication.DataAge",
-                    "replication.DroppedReplicas",
+                    "replication.replica.DataAge",
+                    "replication.primary.DroppedReplicas",
                     "replication.Failover",
-                    "replication.MemberMatching",
-                    "replication.OlderPrimaryCheck",
-                    "replication.PsyncDecision",
-                    "replication.PsyncHandshake",
-                    "replication.RefusedReplicas",
-                    "replication.ReplicaAcks",
+                    "replication.primary.MemberMatching",
+                    "replication.replica.OlderPrimaryCheck",
+                    "replication.primary.PsyncDecision",
+                    "replication.sync.PsyncHandshake",
+                    "replication.primary.RefusedReplicas",
+                    "replication.primary.ReplicaAcks",
                     "replication.ReplicationCron",
-                    "replication.ReplicationHistory",
-                    "replication.SnapshotPace",
-                    "replication.SyncBackoff");
+                    "replication.log.ReplicationHistory",
+                    "replication.sync.SnapshotPace",
+                    "replication.replica.SyncBackoff");
 
     private static boolean isRule(JavaClass subject) {
         String name = outermost(subject).getName();

@@ -7,7 +7,7 @@ import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.observe.InfoText;
-import dev.dunlin.node.replication.StoredTime;
+import dev.dunlin.node.replication.log.StoredTime;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

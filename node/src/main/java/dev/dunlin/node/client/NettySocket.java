@@ -6,7 +6,7 @@ import dev.dunlin.node.loop.BufferMemory;
 import dev.dunlin.node.loop.DirectReceive;
 import dev.dunlin.node.loop.DirectSend;
 import dev.dunlin.node.network.TlsHandler;
-import dev.dunlin.node.replication.ReplicaSession;
+import dev.dunlin.node.replication.primary.ReplicaSession;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

@@ -8,7 +8,7 @@ import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.persistence.snapshot.EntryWriter;
 import dev.dunlin.node.persistence.snapshot.SlicedDump;
-import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.replication.sync.DataFormat;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.TimedHash;

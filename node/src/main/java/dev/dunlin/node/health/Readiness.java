@@ -3,7 +3,7 @@ package dev.dunlin.node.health;
 
 import dev.dunlin.clusterbus.model.ClusterHealth;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.node.replication.LinkState;
+import dev.dunlin.node.replication.sync.LinkState;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether clients should be sent to this node. This is only the rule; [NodeHealth] publishes the result.

@@ -5,7 +5,7 @@ import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.loop.Timer;
 import dev.dunlin.node.observe.ProcessStats.SchedulerTimes;
 import dev.dunlin.node.replication.Replication;
-import dev.dunlin.node.replication.ReplicationLog;
+import dev.dunlin.node.replication.log.ReplicationLog;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

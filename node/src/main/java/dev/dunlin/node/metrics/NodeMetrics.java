@@ -16,7 +16,7 @@ import dev.dunlin.node.observe.DurabilityFacts;
 import dev.dunlin.node.observe.MemoryFacts;
 import dev.dunlin.node.observe.Stalls;
 import dev.dunlin.node.persistence.api.PersistenceFacts;
-import dev.dunlin.node.replication.LinkState;
+import dev.dunlin.node.replication.sync.LinkState;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.HashMap;
 import java.util.List;

@@ -9,7 +9,7 @@ import dev.dunlin.node.command.KeyPayload;
 import dev.dunlin.node.command.SliceStep;
 import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.loop.NodeLoop;
-import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.replication.sync.DataFormat;
 import dev.dunlin.store.keyspace.TimedHash;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;

@@ -5,7 +5,7 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.EntryDump;
 import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.persistence.snapshot.SlicedDump;
-import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.replication.sync.DataFormat;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;
 import io.netty.buffer.ByteBuf;

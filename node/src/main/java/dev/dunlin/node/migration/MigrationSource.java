@@ -20,7 +20,7 @@ import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.loop.Timer;
-import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.replication.sync.DataFormat;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.FeedData;

@@ -8,7 +8,7 @@ import dev.dunlin.node.command.MigrateRequest;
 import dev.dunlin.node.command.SliceStep;
 import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.persistence.snapshot.SlicedDump;
-import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.replication.sync.DataFormat;
 import dev.dunlin.node.resp.RespError;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

@@ -10,7 +10,7 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.SliceStep;
 import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.persistence.snapshot.SlicedDump;
-import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.replication.sync.DataFormat;
 import dev.dunlin.store.keyspace.ValueType;
 import dev.dunlin.store.offheap.Entry;
 import java.util.HashMap;

@@ -8,7 +8,7 @@ import dev.dunlin.formats.rdb.RdbReader;
 import dev.dunlin.formats.rdb.RdbSource;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.persistence.snapshot.KeyspaceLoader;
-import dev.dunlin.node.replication.ReplicationHost.LoadResult;
+import dev.dunlin.node.replication.sync.ReplicationHost.LoadResult;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

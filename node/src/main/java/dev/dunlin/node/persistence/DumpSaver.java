@@ -10,7 +10,7 @@ import dev.dunlin.node.persistence.api.Persistence;
 import dev.dunlin.node.persistence.api.PersistenceFacts;
 import dev.dunlin.node.persistence.snapshot.KeyspaceSnapshot;
 import dev.dunlin.node.persistence.snapshot.SnapshotForm;
-import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.replication.sync.DataFormat;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.Keyspace;

@@ -6,7 +6,7 @@ import static dev.dunlin.base.cluster.SetAsideCopy.REPLACED;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.persistence.aof.FileKeeper;
 import dev.dunlin.node.persistence.api.AppendOnly.Done;
-import dev.dunlin.node.replication.SyncLossRules.Loss;
+import dev.dunlin.node.replication.sync.SyncLossRules.Loss;
 import dev.dunlin.store.keyspace.Keyspace;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNull;
 
 import dev.dunlin.node.loop.Failures;
 import dev.dunlin.node.loop.NextTurn;
-import dev.dunlin.node.replication.SnapshotPace;
-import dev.dunlin.node.replication.SnapshotSource;
+import dev.dunlin.node.replication.sync.SnapshotPace;
+import dev.dunlin.node.replication.sync.SnapshotSource;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import java.io.IOException;

@@ -12,7 +12,7 @@ import dev.dunlin.node.persistence.snapshot.KeyspaceSnapshot;
 import dev.dunlin.node.persistence.snapshot.OldValuesFile;
 import dev.dunlin.node.persistence.snapshot.SnapshotForm;
 import dev.dunlin.node.persistence.snapshot.Spill;
-import dev.dunlin.node.replication.SnapshotPace;
+import dev.dunlin.node.replication.sync.SnapshotPace;
 import dev.dunlin.store.keyspace.Keyspace;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.node.replication.primary.ReplicaAcks;
+import dev.dunlin.node.replication.primary.ReplicaProgress;
+import dev.dunlin.node.replication.primary.ReplicaState;
+import dev.dunlin.node.replication.sync.PrimaryAddress;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.node.replication.primary.ReplicaProgress;
+import dev.dunlin.node.replication.sync.PrimaryAddress;
 import java.util.Optional;
 
 /// The addresses under which INFO and ROLE list a node's primary and its replicas.

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.node.replication.primary.ReplicaProgress;
+import dev.dunlin.node.replication.sync.LinkState;
+import dev.dunlin.node.replication.sync.ReplicationConfig;
 import java.util.ArrayList;
 import java.util.List;
 

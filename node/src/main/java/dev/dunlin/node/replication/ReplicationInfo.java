@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.node.replication.log.ReplicationLog;
+import dev.dunlin.node.replication.primary.DroppedReplicas;
+import dev.dunlin.node.replication.primary.ReplicaAcks;
+import dev.dunlin.node.replication.primary.ReplicaProgress;
+import dev.dunlin.node.replication.replica.DroppedLog;
+import dev.dunlin.node.replication.replica.ReplicaRole;
+import dev.dunlin.node.replication.replica.SyncStatus;
+import dev.dunlin.node.replication.sync.LinkState;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

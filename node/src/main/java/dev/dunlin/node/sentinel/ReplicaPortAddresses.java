@@ -2,8 +2,8 @@
 package dev.dunlin.node.sentinel;
 
 import dev.dunlin.node.replication.PeerAddresses;
-import dev.dunlin.node.replication.PrimaryAddress;
-import dev.dunlin.node.replication.ReplicaProgress;
+import dev.dunlin.node.replication.sync.PrimaryAddress;
+import dev.dunlin.node.replication.primary.ReplicaProgress;
 import dev.dunlin.node.replication.Replication;
 import java.util.Optional;
 

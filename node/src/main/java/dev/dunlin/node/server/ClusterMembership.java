@@ -15,7 +15,7 @@ import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.loop.Transport;
 import dev.dunlin.node.lossless.Incarnation;
 import dev.dunlin.node.network.Network;
-import dev.dunlin.node.replication.SnapshotCut;
+import dev.dunlin.node.replication.log.SnapshotCut;
 import dev.dunlin.node.stored.ConfigurationSync;
 import java.io.IOException;
 import java.util.Optional;

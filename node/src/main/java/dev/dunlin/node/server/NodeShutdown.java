@@ -12,7 +12,7 @@ import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.loop.Timer;
 import dev.dunlin.node.persistence.AppendOnlyFile;
 import dev.dunlin.node.persistence.DumpSaver;
-import dev.dunlin.node.replication.ReplicaProgress;
+import dev.dunlin.node.replication.primary.ReplicaProgress;
 import dev.dunlin.node.replication.Replication;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -5,7 +5,7 @@ import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.lossless.InSyncMember;
-import dev.dunlin.node.replication.PrimaryAddress;
+import dev.dunlin.node.replication.sync.PrimaryAddress;
 import dev.dunlin.node.resp.RespError;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

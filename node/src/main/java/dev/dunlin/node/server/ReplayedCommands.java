@@ -16,7 +16,7 @@ import dev.dunlin.node.command.log.LogWriter;
 import dev.dunlin.node.command.support.JsonWriteGuard;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.persistence.CommandReplay;
-import dev.dunlin.node.replication.ReplicationLog;
+import dev.dunlin.node.replication.log.ReplicationLog;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import io.netty.buffer.PooledByteBufAllocator;

@@ -10,8 +10,8 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
-import dev.dunlin.node.replication.LogReaderLimit;
-import dev.dunlin.node.replication.ReplicationConfig;
+import dev.dunlin.node.replication.log.LogReaderLimit;
+import dev.dunlin.node.replication.sync.ReplicationConfig;
 import dev.dunlin.node.upkeep.BacklogSize;
 import java.util.Optional;
 

@@ -10,7 +10,7 @@ import dev.dunlin.node.migration.KeyMigrator;
 import dev.dunlin.node.migration.SlotMigrator;
 import dev.dunlin.node.persistence.DumpSaver;
 import dev.dunlin.node.relay.PrimaryPort;
-import dev.dunlin.node.replication.LinkState;
+import dev.dunlin.node.replication.sync.LinkState;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.tracking.Tracking;
 import java.util.List;

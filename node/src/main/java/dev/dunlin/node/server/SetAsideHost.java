@@ -11,7 +11,7 @@ import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.persistence.SetAside;
 import dev.dunlin.node.replication.Replication;
-import dev.dunlin.node.replication.ReplicationId;
+import dev.dunlin.node.replication.log.ReplicationId;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Supplier;

@@ -28,7 +28,7 @@ import dev.dunlin.node.persistence.api.AppendOnly;
 import dev.dunlin.node.persistence.api.Persistence;
 import dev.dunlin.node.persistence.api.SetAsideCopies;
 import dev.dunlin.node.pubsub.PubSub;
-import dev.dunlin.node.replication.LinkState;
+import dev.dunlin.node.replication.sync.LinkState;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.restart.RestartProbe;
 import dev.dunlin.node.sentinel.Sentinel;

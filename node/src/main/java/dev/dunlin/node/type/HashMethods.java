@@ -8,7 +8,7 @@ import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.rdb.FieldTtlTrailer.FieldTtl;
 import dev.dunlin.formats.rdb.RdbType;
 import dev.dunlin.formats.rdb.ValueSlice;
-import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.replication.sync.DataFormat;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.TimedHash;
 import dev.dunlin.store.keyspace.ValueKind;

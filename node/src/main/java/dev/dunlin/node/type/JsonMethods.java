@@ -4,7 +4,7 @@ package dev.dunlin.node.type;
 import dev.dunlin.formats.rdb.JsonRecord;
 import dev.dunlin.formats.rdb.RdbType;
 import dev.dunlin.formats.rdb.ValueSlice;
-import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.replication.sync.DataFormat;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;

@@ -3,7 +3,7 @@ package dev.dunlin.node.type;
 
 import dev.dunlin.formats.rdb.RdbEncoder;
 import dev.dunlin.formats.rdb.SketchRecord;
-import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.replication.sync.DataFormat;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.ValueType;
 import dev.dunlin.store.offheap.Entry;

@@ -6,7 +6,7 @@ import dev.dunlin.formats.rdb.SketchRecord;
 import dev.dunlin.formats.rdb.ValueSlice;
 import dev.dunlin.formats.sketch.SketchType;
 import dev.dunlin.node.command.args.HeapRoom;
-import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.replication.sync.DataFormat;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;

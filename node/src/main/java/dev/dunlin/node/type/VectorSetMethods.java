@@ -10,7 +10,7 @@ import dev.dunlin.formats.rdb.ModuleData;
 import dev.dunlin.formats.rdb.RdbType;
 import dev.dunlin.formats.rdb.ValueSlice;
 import dev.dunlin.formats.rdb.VectorSetFormat;
-import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.replication.sync.DataFormat;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.VectorLayout;
 import dev.dunlin.store.offheap.Entry;

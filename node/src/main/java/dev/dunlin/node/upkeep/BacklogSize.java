@@ -6,7 +6,7 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.eviction.EvictionPolicy;
-import dev.dunlin.node.replication.ReplicationLog;
+import dev.dunlin.node.replication.log.ReplicationLog;
 
 /// How much of the log a node keeps for replicas that reconnect.
 ///

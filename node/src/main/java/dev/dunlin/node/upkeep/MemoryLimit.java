@@ -16,7 +16,7 @@ import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.memory.CeilingRules;
 import dev.dunlin.node.memory.MemoryAccount;
 import dev.dunlin.node.observe.LatencyMonitor;
-import dev.dunlin.node.replication.ReplicationLog;
+import dev.dunlin.node.replication.log.ReplicationLog;
 import dev.dunlin.store.keyspace.AccessStamp;
 import dev.dunlin.store.keyspace.Keyspace;
 import java.util.SplittableRandom;

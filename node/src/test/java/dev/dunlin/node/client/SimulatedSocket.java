@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.client;
 
-import dev.dunlin.node.replication.ReplicaSession;
+import dev.dunlin.node.replication.primary.ReplicaSession;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 

@@ -27,7 +27,7 @@ import dev.dunlin.node.persistence.api.Persistence;
 import dev.dunlin.node.persistence.api.PersistenceFacts;
 import dev.dunlin.node.persistence.api.SetAsideCopies;
 import dev.dunlin.node.pubsub.PubSub;
-import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.replication.sync.DataFormat;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.node.persistence.snapshot.KeyspaceLoader;
 import dev.dunlin.node.persistence.snapshot.KeyspaceSnapshot;
-import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.replication.sync.DataFormat;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.node.testkit.CheckedNodes;

@@ -11,7 +11,7 @@ import dev.dunlin.node.persistence.snapshot.KeyspaceLoader;
 import dev.dunlin.node.persistence.snapshot.KeyspaceSnapshot;
 import dev.dunlin.node.persistence.snapshot.OldValuesFile;
 import dev.dunlin.node.persistence.snapshot.Spill;
-import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.replication.sync.DataFormat;
 import dev.dunlin.node.testkit.SnapshotFiles;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.persistence.snapshot.KeyspaceSnapshot;
-import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.replication.sync.DataFormat;
 import dev.dunlin.node.testkit.SnapshotFiles;
 import dev.dunlin.store.keyspace.Defragmenter;
 import org.junit.jupiter.api.Test;

@@ -15,7 +15,7 @@ import dev.dunlin.formats.aof.ManifestException;
 import dev.dunlin.formats.aof.ManifestText;
 import dev.dunlin.node.persistence.aof.HistoryTrack;
 import dev.dunlin.node.persistence.aof.TimeTrack;
-import dev.dunlin.node.replication.SnapshotCut;
+import dev.dunlin.node.replication.log.SnapshotCut;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

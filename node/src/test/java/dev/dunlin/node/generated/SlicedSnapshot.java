@@ -3,7 +3,7 @@ package dev.dunlin.node.generated;
 
 import dev.dunlin.node.command.DataSetText.Detail;
 import dev.dunlin.node.persistence.snapshot.KeyspaceSnapshot;
-import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.replication.sync.DataFormat;
 import dev.dunlin.node.testkit.SnapshotFiles;
 import dev.dunlin.testkit.Io;
 import io.netty.buffer.ByteBuf;

@@ -4,7 +4,7 @@ package dev.dunlin.node.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.feed.PartnerAnswer;
-import dev.dunlin.node.replication.LinkState;
+import dev.dunlin.node.replication.sync.LinkState;
 import org.junit.jupiter.api.Test;
 
 class PartnerWaitTest {

@@ -3,7 +3,7 @@ package dev.dunlin.node.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.replication.LinkState;
+import dev.dunlin.node.replication.sync.LinkState;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

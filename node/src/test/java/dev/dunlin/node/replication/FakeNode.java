@@ -7,6 +7,13 @@ import dev.dunlin.formats.replication.ReplicaStreamParser;
 import dev.dunlin.formats.replication.ReplicatedCommand;
 import dev.dunlin.formats.replication.SnapshotSink;
 import dev.dunlin.node.disk.DiskBudget;
+import dev.dunlin.node.replication.log.ReplicationLog;
+import dev.dunlin.node.replication.log.SnapshotCut;
+import dev.dunlin.node.replication.primary.ReplicaSession;
+import dev.dunlin.node.replication.sync.LinkState;
+import dev.dunlin.node.replication.sync.ReplicationConfig;
+import dev.dunlin.node.replication.sync.ReplicationHost;
+import dev.dunlin.node.replication.sync.SnapshotSource;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -39,7 +46,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The smallest node that can replicate in both directions: maps of strings, a port, and [Replication] on one loop.
-final class FakeNode implements ReplicationHost, AutoCloseable {
+public final class FakeNode implements ReplicationHost, AutoCloseable {
     private final IoEventLoopGroup group =
             new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final EventLoop loop = group.next();
@@ -65,11 +72,11 @@ final class FakeNode implements ReplicationHost, AutoCloseable {
     private int openSnapshots;
     private boolean mayOpenSnapshot = true;
 
-    FakeNode(Path directory) throws Exception {
+    public FakeNode(Path directory) throws Exception {
         this(directory, config());
     }
 
-    FakeNode(Path directory, ReplicationConfig config) throws Exception {
+    public FakeNode(Path directory, ReplicationConfig config) throws Exception {
         this.directory = directory;
         server =
                 new ServerBootstrap()
@@ -95,21 +102,21 @@ final class FakeNode implements ReplicationHost, AutoCloseable {
                 });
     }
 
-    static ReplicationConfig config() {
+    public static ReplicationConfig config() {
         return ReplicationConfig.defaults(0).withSnapshots(true, 0, 0);
     }
 
-    int port() {
+    public int port() {
         return ((InetSocketAddress) server.localAddress()).getPort();
     }
 
     /// {@return what only the loop may use}
-    Replication replication() {
+    public Replication replication() {
         return replication;
     }
 
     /// Runs `task` on the loop, as one turn of it.
-    <T> T on(Callable<T> task) throws Exception {
+    public <T> T on(Callable<T> task) throws Exception {
         return loop.submit(
                         () -> {
                             T result = task.call();
@@ -119,7 +126,7 @@ final class FakeNode implements ReplicationHost, AutoCloseable {
                 .get(20, TimeUnit.SECONDS);
     }
 
-    void run(Consumer<Replication> task) throws Exception {
+    public void run(Consumer<Replication> task) throws Exception {
         on(() -> {
             task.accept(replication);
             return true;
@@ -127,11 +134,11 @@ final class FakeNode implements ReplicationHost, AutoCloseable {
     }
 
     /// Begins to replicate the server on this port of the loopback.
-    void follow(int port) throws Exception {
+    public void follow(int port) throws Exception {
         run(replicating -> replicating.follow("127.0.0.1", port));
     }
 
-    void set(int db, String key, String value) throws Exception {
+    public void set(int db, String key, String value) throws Exception {
         run(replicating -> {
             data.computeIfAbsent(db, d -> new TreeMap<>()).put(key, value);
             propagate(db, "SET", key, value);
@@ -139,14 +146,14 @@ final class FakeNode implements ReplicationHost, AutoCloseable {
     }
 
     /// Runs APPEND, because a command that is lost or applied twice then shows in the value.
-    void append(int db, String key, String more) throws Exception {
+    public void append(int db, String key, String more) throws Exception {
         run(replicating -> {
             data.computeIfAbsent(db, d -> new TreeMap<>()).merge(key, more, String::concat);
             propagate(db, "APPEND", key, more);
         });
     }
 
-    void propagate(int db, String... words) {
+    public void propagate(int db, String... words) {
         byte[][] arguments = new byte[words.length][];
         for (int i = 0; i < words.length; i++) {
             arguments[i] = words[i].getBytes(ISO_8859_1);
@@ -154,44 +161,44 @@ final class FakeNode implements ReplicationHost, AutoCloseable {
         replication.log().propagate(db, arguments);
     }
 
-    String get(int db, String key) throws Exception {
+    public String get(int db, String key) throws Exception {
         return on(() -> data.getOrDefault(db, Map.of()).getOrDefault(key, "(nil)"));
     }
 
-    int size(int db) throws Exception {
+    public int size(int db) throws Exception {
         return on(() -> data.getOrDefault(db, Map.of()).size());
     }
 
-    List<String> applied() throws Exception {
+    public List<String> applied() throws Exception {
         return on(() -> List.copyOf(applied));
     }
 
-    long offset() throws Exception {
+    public long offset() throws Exception {
         return on(() -> replication.log().offset());
     }
 
-    LinkState linkState() throws Exception {
+    public LinkState linkState() throws Exception {
         return on(replication.asReplica()::linkState);
     }
 
-    int loads() throws Exception {
+    public int loads() throws Exception {
         return on(() -> loads);
     }
 
     /// Sets whether snapshots know their size from the start, or only at the end.
-    void knowSizes(boolean known) throws Exception {
+    public void knowSizes(boolean known) throws Exception {
         run(replicating -> sizesKnown = known);
     }
 
     /// Snapshots stop after their first slice until [#releaseSnapshot()].
-    void holdSnapshots(int slice) throws Exception {
+    public void holdSnapshots(int slice) throws Exception {
         run(replicating -> {
             sliceBytes = slice;
             snapshotsHeld = true;
         });
     }
 
-    void releaseSnapshot() throws Exception {
+    public void releaseSnapshot() throws Exception {
         run(replicating -> {
             snapshotsHeld = false;
             releaseSnapshot.run();
@@ -212,15 +219,15 @@ final class FakeNode implements ReplicationHost, AutoCloseable {
         run(replicating -> mayOpenSnapshot = may);
     }
 
-    long fullSyncs() throws Exception {
+    public long fullSyncs() throws Exception {
         return on(() -> replication.stats().fullSyncs());
     }
 
-    long partialSyncs() throws Exception {
+    public long partialSyncs() throws Exception {
         return on(() -> replication.stats().partialSyncs());
     }
 
-    int replicas() throws Exception {
+    public int replicas() throws Exception {
         return on(() -> replication.asPrimary().acks().replicas().size());
     }
 
@@ -233,7 +240,7 @@ final class FakeNode implements ReplicationHost, AutoCloseable {
     }
 
     /// Loads do not end until [#releaseLoad()].
-    void holdLoads() throws Exception {
+    public void holdLoads() throws Exception {
         run(replicating -> loadsHeld = true);
     }
 
@@ -241,7 +248,7 @@ final class FakeNode implements ReplicationHost, AutoCloseable {
         return on(() -> heldLoad != null);
     }
 
-    void releaseLoad() throws Exception {
+    public void releaseLoad() throws Exception {
         run(replicating -> {
             loadsHeld = false;
             Runnable end = heldLoad;

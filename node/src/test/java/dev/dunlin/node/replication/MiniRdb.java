@@ -8,6 +8,7 @@ import dev.dunlin.formats.rdb.RdbReader;
 import dev.dunlin.formats.rdb.RdbRecord;
 import dev.dunlin.formats.rdb.RdbSource;
 import dev.dunlin.formats.rdb.RdbValue;
+import dev.dunlin.node.replication.log.SnapshotCut;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -16,13 +17,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// RDB files with nothing but short strings.
-final class MiniRdb {
+public final class MiniRdb {
     private final Map<Integer, Map<String, String>> data = new TreeMap<>();
     private int streamDb;
 
     private MiniRdb() {}
 
-    static MiniRdb read(byte[] file) throws IOException {
+    public static MiniRdb read(byte[] file) throws IOException {
         var read = new MiniRdb();
         var source = RdbSource.of(new ByteArrayInputStream(file));
         try (var reader = new RdbReader(source, RdbLimits.DEFAULT)) {
@@ -43,7 +44,7 @@ final class MiniRdb {
         }
     }
 
-    Map<Integer, Map<String, String>> data() {
+    public Map<Integer, Map<String, String>> data() {
         return data;
     }
 
@@ -51,7 +52,7 @@ final class MiniRdb {
         return streamDb;
     }
 
-    static byte[] write(SnapshotCut cut, Map<Integer, Map<String, String>> data) {
+    public static byte[] write(SnapshotCut cut, Map<Integer, Map<String, String>> data) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.writeBytes("REDIS0010".getBytes(ISO_8859_1));
         aux(out, "redis-ver", "7.0.15");

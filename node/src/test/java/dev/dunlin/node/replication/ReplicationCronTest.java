@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.replication.ReplicationCron.Duty;
 import dev.dunlin.node.replication.ReplicationCron.View;
+import dev.dunlin.node.replication.primary.ReplicaProgress;
+import dev.dunlin.node.replication.primary.ReplicaState;
+import dev.dunlin.node.replication.sync.LinkState;
+import dev.dunlin.node.replication.sync.ReplicationConfig;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

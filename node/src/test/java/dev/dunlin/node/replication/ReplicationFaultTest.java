@@ -6,6 +6,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.formats.replication.RespText;
+import dev.dunlin.node.replication.log.LogReaderLimit;
+import dev.dunlin.node.replication.log.ReplicationId;
+import dev.dunlin.node.replication.log.SnapshotCut;
+import dev.dunlin.node.replication.sync.LinkState;
+import dev.dunlin.node.replication.sync.ReplicationConfig;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.ExpectedErrors;
 import dev.dunlin.testkit.Io;

@@ -3,6 +3,7 @@ package dev.dunlin.node.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.node.replication.sync.LinkState;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.RedisServer;
 import java.nio.file.Path;

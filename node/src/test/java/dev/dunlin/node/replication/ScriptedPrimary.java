@@ -15,22 +15,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// A primary whose every byte the test decides.
-final class ScriptedPrimary implements AutoCloseable {
+public final class ScriptedPrimary implements AutoCloseable {
     private static final int TIMEOUT_MS = 20_000;
 
     private final ServerSocket server;
 
-    ScriptedPrimary() throws IOException {
+    public ScriptedPrimary() throws IOException {
         server = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
         server.setSoTimeout(TIMEOUT_MS);
     }
 
-    int port() {
+    public int port() {
         return server.getLocalPort();
     }
 
     /// Waits for a replica and answers its words up to PSYNC.
-    Connection acceptPsync() throws IOException {
+    public Connection acceptPsync() throws IOException {
         Connection connection = accept();
         connection.expect("PING");
         connection.send("+PONG\r\n");
@@ -42,7 +42,7 @@ final class ScriptedPrimary implements AutoCloseable {
         return connection;
     }
 
-    Connection accept() throws IOException {
+    public Connection accept() throws IOException {
         return new Connection(server.accept());
     }
 
@@ -51,7 +51,7 @@ final class ScriptedPrimary implements AutoCloseable {
         server.close();
     }
 
-    static final class Connection implements AutoCloseable {
+    public static final class Connection implements AutoCloseable {
         private final Socket socket;
         private final BufferedReader in;
 
@@ -62,7 +62,7 @@ final class ScriptedPrimary implements AutoCloseable {
         }
 
         /// {@return the next command, its words joined by spaces}
-        String next() throws IOException {
+        public String next() throws IOException {
             String count = line();
             while (count.isEmpty()) {
                 count = line();
@@ -86,7 +86,7 @@ final class ScriptedPrimary implements AutoCloseable {
             return line;
         }
 
-        void expect(String command) throws IOException {
+        public void expect(String command) throws IOException {
             String got = next();
             if (!got.equals(command)) {
                 throw new AssertionError("expected " + command + ", got " + got);
@@ -102,7 +102,7 @@ final class ScriptedPrimary implements AutoCloseable {
             }
         }
 
-        void send(String text) throws IOException {
+        public void send(String text) throws IOException {
             socket.getOutputStream().write(text.getBytes(ISO_8859_1));
         }
 

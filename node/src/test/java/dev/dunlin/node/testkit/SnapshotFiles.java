@@ -11,7 +11,7 @@ import dev.dunlin.formats.rdb.RdbSource;
 import dev.dunlin.formats.rdb.RdbWriter;
 import dev.dunlin.node.persistence.snapshot.KeyspaceLoader;
 import dev.dunlin.node.persistence.snapshot.SnapshotForm;
-import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.replication.sync.DataFormat;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;

@@ -12,7 +12,7 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.replication.Failover;
-import dev.dunlin.node.replication.PrimaryAddress;
+import dev.dunlin.node.replication.sync.PrimaryAddress;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;

@@ -34,7 +34,7 @@ import dev.dunlin.node.command.docs.HelpText;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.feed.ChangeFeed;
 import dev.dunlin.node.replication.Replication;
-import dev.dunlin.node.replication.ReplicationLog;
+import dev.dunlin.node.replication.log.ReplicationLog;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.FeedData;

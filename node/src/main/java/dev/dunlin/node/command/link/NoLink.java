@@ -2,7 +2,7 @@
 package dev.dunlin.node.command.link;
 
 import dev.dunlin.base.Invariant;
-import dev.dunlin.node.replication.ReplicaSession;
+import dev.dunlin.node.replication.primary.ReplicaSession;
 import dev.dunlin.node.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
 import java.util.function.Consumer;

@@ -2,7 +2,7 @@
 package dev.dunlin.node.command.log;
 
 import dev.dunlin.node.command.args.Args;
-import dev.dunlin.node.replication.ReplicationLog;
+import dev.dunlin.node.replication.log.ReplicationLog;
 import java.util.function.IntConsumer;
 
 /// Appends effects of commands to the replication log.

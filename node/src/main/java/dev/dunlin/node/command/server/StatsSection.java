@@ -6,7 +6,7 @@ import dev.dunlin.node.command.NodeServices;
 import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.observe.InfoText;
 import dev.dunlin.node.observe.Observation;
-import dev.dunlin.node.replication.ReplicationStats;
+import dev.dunlin.node.replication.log.ReplicationStats;
 
 /// INFO's section with counters. It has the order of Redis, so the fields of the features alternate with general ones.
 ///

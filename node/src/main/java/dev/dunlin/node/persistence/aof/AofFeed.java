@@ -4,11 +4,11 @@ package dev.dunlin.node.persistence.aof;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.formats.aof.AofChecksum;
-import dev.dunlin.node.replication.LogReader;
-import dev.dunlin.node.replication.LogReaderLimit;
-import dev.dunlin.node.replication.ReplicationId;
-import dev.dunlin.node.replication.ReplicationLog;
-import dev.dunlin.node.replication.StoredTime;
+import dev.dunlin.node.replication.log.LogReader;
+import dev.dunlin.node.replication.log.LogReaderLimit;
+import dev.dunlin.node.replication.log.ReplicationId;
+import dev.dunlin.node.replication.log.ReplicationLog;
+import dev.dunlin.node.replication.log.StoredTime;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;

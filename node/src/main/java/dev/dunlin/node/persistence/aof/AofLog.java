@@ -4,8 +4,8 @@ package dev.dunlin.node.persistence.aof;
 import static java.util.Objects.requireNonNull;
 
 import dev.dunlin.formats.aof.AofChecksum;
-import dev.dunlin.node.replication.ReplicationId;
-import dev.dunlin.node.replication.ReplicationLog;
+import dev.dunlin.node.replication.log.ReplicationId;
+import dev.dunlin.node.replication.log.ReplicationLog;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.aof;
 
-import dev.dunlin.node.replication.ReplicationId;
+import dev.dunlin.node.replication.log.ReplicationId;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -2,8 +2,8 @@
 package dev.dunlin.node.persistence.aof;
 
 import dev.dunlin.formats.aof.AofChecksum;
-import dev.dunlin.node.replication.ReplicationId;
-import dev.dunlin.node.replication.SnapshotCut;
+import dev.dunlin.node.replication.log.ReplicationId;
+import dev.dunlin.node.replication.log.SnapshotCut;
 import java.util.Optional;
 
 /// Works out to which offset of which replication history an append-only file corresponds, while the file is read: that of the last

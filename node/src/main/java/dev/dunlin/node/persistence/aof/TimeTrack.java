@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.aof;
 
-import dev.dunlin.node.replication.StoredTime;
+import dev.dunlin.node.replication.log.StoredTime;
 
 /// Works out the [StoredTime] of an append-only file while it is read, from its lines `#TIME:<Unix milliseconds>`.
 ///

@@ -7,7 +7,7 @@ import dev.dunlin.formats.rdb.RdbRecord;
 import dev.dunlin.formats.rdb.RdbType;
 import dev.dunlin.formats.rdb.RdbWriter;
 import dev.dunlin.formats.rdb.SketchRecord;
-import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.replication.sync.DataFormat;
 import dev.dunlin.node.type.RdbOutput;
 import dev.dunlin.node.type.TypeMethods;
 import dev.dunlin.store.keyspace.AccessStamp;

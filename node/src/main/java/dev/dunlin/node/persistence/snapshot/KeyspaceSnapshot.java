@@ -4,7 +4,7 @@ package dev.dunlin.node.persistence.snapshot;
 import dev.dunlin.base.Invariant;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.formats.replication.SnapshotSink;
-import dev.dunlin.node.replication.SnapshotSource;
+import dev.dunlin.node.replication.sync.SnapshotSource;
 import dev.dunlin.store.keyspace.Database;
 import dev.dunlin.store.keyspace.KeySlot;
 import dev.dunlin.store.keyspace.Keyspace;

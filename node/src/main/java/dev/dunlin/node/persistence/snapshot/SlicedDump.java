@@ -7,7 +7,7 @@ import dev.dunlin.formats.rdb.DumpPayload;
 import dev.dunlin.formats.rdb.FieldTtlTrailer;
 import dev.dunlin.formats.rdb.RdbEncoder;
 import dev.dunlin.formats.rdb.RdbType;
-import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.replication.sync.DataFormat;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.StreamLayout;
 import dev.dunlin.store.keyspace.ValueKind;

@@ -3,8 +3,8 @@ package dev.dunlin.node.persistence.aof;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.replication.ReplicationId;
-import dev.dunlin.node.replication.SnapshotCut;
+import dev.dunlin.node.replication.log.ReplicationId;
+import dev.dunlin.node.replication.log.SnapshotCut;
 import org.junit.jupiter.api.Test;
 
 class HistoryTrackTest {

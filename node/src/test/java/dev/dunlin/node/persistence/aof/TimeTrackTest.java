@@ -3,7 +3,7 @@ package dev.dunlin.node.persistence.aof;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.replication.StoredTime;
+import dev.dunlin.node.replication.log.StoredTime;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

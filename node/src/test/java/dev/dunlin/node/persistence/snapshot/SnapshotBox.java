@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.rdb.RdbLimits;
-import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.replication.sync.DataFormat;
 import dev.dunlin.node.testkit.SnapshotFiles;
 import dev.dunlin.store.keyspace.Database;
 import dev.dunlin.store.keyspace.KeySlot;

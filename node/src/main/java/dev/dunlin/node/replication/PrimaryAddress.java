@@ -1,5 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.node.replication;
-
-/// A primary's address as REPLICAOF names it.
-public record PrimaryAddress(String host, int port) {}
