@@ -5,7 +5,7 @@ import dev.dunlin.base.UserData;
 import dev.dunlin.base.build.Build;
 import dev.dunlin.clusterbus.store.NodesConfException;
 import dev.dunlin.node.acl.Catalog;
-import dev.dunlin.node.command.CommandTable;
+import dev.dunlin.node.command.table.CommandTable;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.CommandLine;
 import dev.dunlin.node.config.ConfigException;

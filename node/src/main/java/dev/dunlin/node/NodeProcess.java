@@ -3,7 +3,7 @@ package dev.dunlin.node;
 
 import dev.dunlin.base.UserData;
 import dev.dunlin.clusterbus.store.NodesConfException;
-import dev.dunlin.node.command.NodeServices;
+import dev.dunlin.node.command.services.NodeServices;
 import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.CommandLine;
 import dev.dunlin.node.config.ConfigException;

@@ -42,7 +42,17 @@ class ArchitectureTest {
 
     /// The sub-packages on which the engine builds.
     private static final String[] BELOW_ENGINE = {
-        ENGINE + ".args", ENGINE + ".log", ENGINE + ".link", ENGINE + ".stats"
+        ENGINE + ".args",
+        ENGINE + ".table",
+        ENGINE + ".session",
+        ENGINE + ".link",
+        ENGINE + ".services",
+        ENGINE + ".access",
+        ENGINE + ".blocking",
+        ENGINE + ".events",
+        ENGINE + ".log",
+        ENGINE + ".observe",
+        ENGINE + ".stats"
     };
 
     /// The sub-packages that several families share.
@@ -263,7 +273,7 @@ class ArchitectureTest {
             Set.of(
                     "java.lang.System.currentTimeMillis",
                     "java.time.Instant.now",
-                    ROOT + ".command.NodeServices.exactTime",
+                    ROOT + ".command.services.NodeServices.exactTime",
                     ROOT + ".loop.NodeLoop.unixMs",
                     ROOT + ".loop.TurnLoop.unixMs",
                     ROOT + ".command.CommandContext.unixMs");

@@ -99,8 +99,7 @@ final class EventsCommand implements Callable<Integer> {
                 watch(connection, request);
             } else {
                 ListEventsResponse response = connection.call(c -> c.events().list(request));
-                List<Event> events =
-                        inOrder(response.getEventsList());
+                List<Event> events = inOrder(response.getEventsList());
                 session.print(
                         common.output,
                         events.isEmpty()

@@ -3,8 +3,8 @@ package dev.dunlin.node.client;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.link.PortKind;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;

@@ -4,12 +4,12 @@ package dev.dunlin.node.client;
 import static dev.dunlin.node.durability.ReplyBarrier.ALL_WRITES;
 import static dev.dunlin.node.durability.ReplyBarrier.NO_WRITE;
 
-import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandRunner;
 import dev.dunlin.node.command.ShownWrites;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.command.session.Client;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.durability.ReplyBarrier;
 import org.jspecify.annotations.Nullable;
 

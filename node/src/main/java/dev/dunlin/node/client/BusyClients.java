@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.client;
 
-import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RequestParser;
 import dev.dunlin.node.resp.Requests;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.client;
 
-import dev.dunlin.node.command.AccessControl;
-import dev.dunlin.node.command.Client;
+import dev.dunlin.node.command.access.AccessControl;
 import dev.dunlin.node.command.link.CloseReason;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.loop.TurnLoop;
 import java.util.Locale;

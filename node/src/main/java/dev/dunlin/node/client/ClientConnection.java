@@ -2,12 +2,12 @@
 package dev.dunlin.node.client;
 
 import dev.dunlin.base.Invariant;
-import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.link.ClientLink;
 import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.command.link.CloseReason;
 import dev.dunlin.node.command.link.Delay;
 import dev.dunlin.node.command.link.PortKind;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.durability.ReplyBarrier;
 import dev.dunlin.node.durability.ReplyBarrier.Decision;
 import dev.dunlin.node.pressure.DisconnectRules;

@@ -2,9 +2,9 @@
 package dev.dunlin.node.client;
 
 import dev.dunlin.formats.memory.MappedBuffer;
-import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.ClientLine;
 import dev.dunlin.node.command.link.CloseReason;
+import dev.dunlin.node.command.session.Client;
+import dev.dunlin.node.command.session.ClientLine;
 import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;

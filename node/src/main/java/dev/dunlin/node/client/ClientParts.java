@@ -3,9 +3,9 @@ package dev.dunlin.node.client;
 
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandRunner;
-import dev.dunlin.node.command.CommandTable;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.stats.KeyspaceStats;
+import dev.dunlin.node.command.table.CommandTable;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.durability.ReplyBarrier;
 import dev.dunlin.node.loop.TurnLoop;

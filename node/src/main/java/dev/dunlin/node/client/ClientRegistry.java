@@ -2,11 +2,11 @@
 package dev.dunlin.node.client;
 
 import dev.dunlin.base.HeapBudget;
-import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.link.CloseReason;
 import dev.dunlin.node.command.link.PortKind;
+import dev.dunlin.node.command.session.Client;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.resp.RespError;
 import java.util.Collection;

@@ -3,13 +3,13 @@ package dev.dunlin.node.client;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandRunner;
-import dev.dunlin.node.command.CommandTable;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.command.session.Client;
+import dev.dunlin.node.command.table.Command;
+import dev.dunlin.node.command.table.CommandTable;
 import dev.dunlin.node.durability.ReplyBarrier;
 import dev.dunlin.node.loop.TurnLoop;
 import dev.dunlin.node.resp.ReplyWriter;

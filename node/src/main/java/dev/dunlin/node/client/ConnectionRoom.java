@@ -3,12 +3,12 @@ package dev.dunlin.node.client;
 
 import static dev.dunlin.node.resp.ReplyWriter.SHORT_BYTES_MAX;
 
-import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.link.ClientRoom;
 import dev.dunlin.node.command.link.ClientWait;
+import dev.dunlin.node.command.session.Client;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.pressure.Holder;
 import dev.dunlin.node.pressure.PressureRules;
 import dev.dunlin.node.pressure.QueuePlace;

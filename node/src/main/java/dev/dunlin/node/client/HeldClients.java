@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.client;
 
-import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.link.ClientWait;
+import dev.dunlin.node.command.session.Client;
 import java.util.LinkedHashSet;
 import java.util.Set;
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.client;
 
-import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.ExpiryHolds;
-import dev.dunlin.node.command.Monitors;
 import dev.dunlin.node.command.link.CloseReason;
+import dev.dunlin.node.command.observe.Monitors;
+import dev.dunlin.node.command.session.Client;
+import dev.dunlin.node.command.session.ExpiryHolds;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;
 import java.util.List;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.client;
 
-import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.link.PortKind;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;

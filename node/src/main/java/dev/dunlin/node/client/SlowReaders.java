@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.client;
 
-import dev.dunlin.node.command.Client;
+import dev.dunlin.node.command.session.Client;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;

@@ -6,6 +6,7 @@ import static dev.dunlin.base.HeapBudget.UNCHECKED_BYTES;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.command.table.Command;
 import java.util.stream.IntStream;
 
 /// Refuses a command before it runs if the copies that it may make of its arguments do not fit into the Java heap.

@@ -5,6 +5,7 @@ import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.link.ClientLink;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.replication.PeerAddresses;
 import dev.dunlin.node.sentinel.ReplicaPortAddresses;

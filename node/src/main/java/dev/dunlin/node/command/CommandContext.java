@@ -3,15 +3,27 @@ package dev.dunlin.node.command;
 
 import dev.dunlin.formats.rdb.RdbEncoder;
 import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.node.command.access.AccessControl;
+import dev.dunlin.node.command.access.CommandAudit;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.command.blocking.KeyWaiters;
+import dev.dunlin.node.command.blocking.QueuedCommand;
+import dev.dunlin.node.command.events.KeyEvents;
 import dev.dunlin.node.command.link.ClientLink;
 import dev.dunlin.node.command.link.CloseReason;
 import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.command.log.Effects;
+import dev.dunlin.node.command.observe.Monitors;
+import dev.dunlin.node.command.services.BusyScript;
+import dev.dunlin.node.command.services.CurrentCall;
+import dev.dunlin.node.command.services.NodeServices;
+import dev.dunlin.node.command.session.Client;
+import dev.dunlin.node.command.session.ExpiryHolds;
 import dev.dunlin.node.command.stats.KeyspaceStats;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.observe.KeySizeScan;
@@ -232,6 +244,11 @@ public final class CommandContext implements CurrentCall {
     @Override
     public long steadyMs() {
         return services.steadyMs();
+    }
+
+    @Override
+    public void pauseTiming() {
+        runner().timing().pause(unixMs);
     }
 
     public Effects effects() {

@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import dev.dunlin.base.Invariant;
 import dev.dunlin.node.acl.UserStats;
+import dev.dunlin.node.command.access.CommandAudit;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
@@ -14,6 +15,11 @@ import dev.dunlin.node.command.log.CommandQueue;
 import dev.dunlin.node.command.log.Effects;
 import dev.dunlin.node.command.log.LogUnit;
 import dev.dunlin.node.command.log.WriteLog;
+import dev.dunlin.node.command.observe.CommandTiming;
+import dev.dunlin.node.command.session.Client;
+import dev.dunlin.node.command.session.Transaction;
+import dev.dunlin.node.command.table.Command;
+import dev.dunlin.node.command.table.CommandTable;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.heap.HeapWatch;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -433,7 +439,7 @@ public final class CommandRunner {
         return true;
     }
 
-    /// See [KeyWaiters#check].
+    /// See `KeyWaiters.check`.
     public void checkBlocked(long unixMs) {
         ctx.listeners().blockedKeys().check(unixMs);
     }

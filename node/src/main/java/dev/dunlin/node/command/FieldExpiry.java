@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.command.events.KeyEvents;
 import dev.dunlin.store.keyspace.Database;
 import dev.dunlin.store.keyspace.KeySlot;
 import dev.dunlin.store.keyspace.TimedHash;

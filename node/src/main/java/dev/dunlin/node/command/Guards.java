@@ -2,6 +2,8 @@
 package dev.dunlin.node.command;
 
 import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.session.Client;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.resp.RespError;
 import org.jspecify.annotations.Nullable;
 

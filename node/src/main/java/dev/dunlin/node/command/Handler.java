@@ -2,6 +2,7 @@
 package dev.dunlin.node.command;
 
 import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.resp.ReplyWriter;
 
 /// Runs one command and writes its reply.

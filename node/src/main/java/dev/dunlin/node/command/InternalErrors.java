@@ -2,6 +2,8 @@
 package dev.dunlin.node.command;
 
 import dev.dunlin.base.Invariant;
+import dev.dunlin.node.command.session.Client;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.offheap.RegionFull;
 import org.slf4j.Logger;

@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import dev.dunlin.base.Invariant;
 import dev.dunlin.node.command.stats.KeyspaceStats;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.resp.RespError;

@@ -4,6 +4,7 @@ package dev.dunlin.node.command;
 import dev.dunlin.base.Invariant;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.args.KeySpec;
+import dev.dunlin.node.command.table.Command;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;

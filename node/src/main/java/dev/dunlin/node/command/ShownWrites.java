@@ -5,6 +5,7 @@ import static dev.dunlin.node.durability.ReplyBarrier.ALL_WRITES;
 import static dev.dunlin.node.durability.ReplyBarrier.NO_WRITE;
 
 import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.lossless.UncommittedKeys;
 import java.util.function.IntConsumer;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
-import dev.dunlin.node.command.MigrateRequest;
+import dev.dunlin.node.command.services.MigrateRequest;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;

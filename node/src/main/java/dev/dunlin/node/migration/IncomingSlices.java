@@ -2,16 +2,16 @@
 package dev.dunlin.node.migration;
 
 import dev.dunlin.base.cluster.Slot;
-import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.KeyPayload;
-import dev.dunlin.node.command.SliceStep;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.command.args.NativeCopy;
 import dev.dunlin.node.command.link.ClientWait;
+import dev.dunlin.node.command.services.KeyPayload;
+import dev.dunlin.node.command.services.SliceStep;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.command.support.ExpiryTime;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.loop.NodeLoop;

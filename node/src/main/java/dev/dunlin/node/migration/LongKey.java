@@ -2,8 +2,8 @@
 package dev.dunlin.node.migration;
 
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.EntryDump;
 import dev.dunlin.node.command.args.KeyName;
+import dev.dunlin.node.command.support.EntryDump;
 import dev.dunlin.node.persistence.snapshot.SlicedDump;
 import dev.dunlin.node.replication.sync.DataFormat;
 import dev.dunlin.store.keyspace.ValueKind;

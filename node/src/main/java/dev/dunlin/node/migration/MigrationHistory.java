@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
-import dev.dunlin.node.command.SlotMigrationInfo;
+import dev.dunlin.node.command.services.SlotMigrationInfo;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

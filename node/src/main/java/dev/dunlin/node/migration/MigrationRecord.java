@@ -3,7 +3,7 @@ package dev.dunlin.node.migration;
 
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotRange;
-import dev.dunlin.node.command.SlotMigrationInfo;
+import dev.dunlin.node.command.services.SlotMigrationInfo;
 import java.util.List;
 import java.util.stream.Collectors;
 

@@ -4,7 +4,7 @@ package dev.dunlin.node.migration;
 import dev.dunlin.base.UserData;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.node.command.Client;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.replication.primary.AckWaits;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

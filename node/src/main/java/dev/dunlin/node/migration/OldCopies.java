@@ -3,9 +3,9 @@ package dev.dunlin.node.migration;
 
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.node.command.KeyPayload;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.log.WriteLog;
+import dev.dunlin.node.command.services.KeyPayload;
 import dev.dunlin.node.feed.ChangeFeed;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.store.keyspace.Database;

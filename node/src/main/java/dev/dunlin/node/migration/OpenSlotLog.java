@@ -3,8 +3,8 @@ package dev.dunlin.node.migration;
 
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.node.command.KeyPayload;
 import dev.dunlin.node.command.log.WriteLog;
+import dev.dunlin.node.command.services.KeyPayload;
 import dev.dunlin.store.keyspace.OpenSlots;
 import java.util.HashMap;
 import java.util.Map;

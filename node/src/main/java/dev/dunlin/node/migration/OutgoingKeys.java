@@ -3,10 +3,10 @@ package dev.dunlin.node.migration;
 
 import dev.dunlin.formats.replication.RequestLimit;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.EntryDump;
-import dev.dunlin.node.command.MigrateRequest;
-import dev.dunlin.node.command.SliceStep;
 import dev.dunlin.node.command.args.KeyName;
+import dev.dunlin.node.command.services.MigrateRequest;
+import dev.dunlin.node.command.services.SliceStep;
+import dev.dunlin.node.command.support.EntryDump;
 import dev.dunlin.node.persistence.snapshot.SlicedDump;
 import dev.dunlin.node.replication.sync.DataFormat;
 import dev.dunlin.node.resp.RespError;

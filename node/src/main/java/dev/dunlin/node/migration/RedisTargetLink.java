@@ -4,8 +4,8 @@ package dev.dunlin.node.migration;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 
-import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.link.CloseReason;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.loop.NodeLoop;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

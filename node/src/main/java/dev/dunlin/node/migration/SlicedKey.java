@@ -2,8 +2,8 @@
 package dev.dunlin.node.migration;
 
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.SliceStep;
 import dev.dunlin.node.command.args.KeyName;
+import dev.dunlin.node.command.services.SliceStep;
 import dev.dunlin.store.offheap.Entry;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ package dev.dunlin.node.relay;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeView;
-import dev.dunlin.node.command.Client;
+import dev.dunlin.node.command.session.Client;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -2,9 +2,9 @@
 package dev.dunlin.node.sentinel;
 
 import dev.dunlin.node.replication.PeerAddresses;
-import dev.dunlin.node.replication.sync.PrimaryAddress;
-import dev.dunlin.node.replication.primary.ReplicaProgress;
 import dev.dunlin.node.replication.Replication;
+import dev.dunlin.node.replication.primary.ReplicaProgress;
+import dev.dunlin.node.replication.sync.PrimaryAddress;
 import java.util.Optional;
 
 /// For clients of the replica port. It refuses writes on a primary too, and libraries write to any server that reports

@@ -4,8 +4,8 @@ package dev.dunlin.node.sentinel;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.replication.PeerAddresses;
-import dev.dunlin.node.replication.sync.PrimaryAddress;
 import dev.dunlin.node.replication.primary.ReplicaProgress;
+import dev.dunlin.node.replication.sync.PrimaryAddress;
 
 /// For clients that take the node for a standalone server: addresses at which the other nodes look so too. Libraries connect to them,
 /// and would get MOVED at the ordinary ports.

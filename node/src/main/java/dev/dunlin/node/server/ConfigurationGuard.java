@@ -3,10 +3,10 @@ package dev.dunlin.node.server;
 
 import dev.dunlin.clusterbus.model.InternalSecret;
 import dev.dunlin.node.acl.User;
-import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.session.Client;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.stored.ConfigurationSync;

@@ -2,8 +2,8 @@
 package dev.dunlin.node.server;
 
 import dev.dunlin.node.client.ClientRegistry;
-import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.link.PortKind;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.sentinel.Sentinel;
 import java.util.List;
 import java.util.concurrent.Executor;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.Rows;
 import dev.dunlin.node.command.TransactionCommands;
 import dev.dunlin.node.command.acl.AclCommands;
@@ -57,6 +56,7 @@ import dev.dunlin.node.command.stream.StreamCommands;
 import dev.dunlin.node.command.string.BitmapCommands;
 import dev.dunlin.node.command.string.HyperLogLogCommands;
 import dev.dunlin.node.command.string.StringCommands;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.command.vector.VectorSetCommands;
 import java.util.ArrayList;
 import java.util.List;

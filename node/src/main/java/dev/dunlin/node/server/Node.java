@@ -7,7 +7,7 @@ import dev.dunlin.base.UserData;
 import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.clusterbus.store.NodesConfException;
 import dev.dunlin.node.cluster.ClusterMember;
-import dev.dunlin.node.command.NodeServices;
+import dev.dunlin.node.command.services.NodeServices;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;

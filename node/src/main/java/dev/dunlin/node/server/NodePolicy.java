@@ -2,10 +2,10 @@
 package dev.dunlin.node.server;
 
 import dev.dunlin.clusterbus.engine.CommitTracker.Stall;
-import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.Command;
-import dev.dunlin.node.command.KeyRouting;
 import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.session.Client;
+import dev.dunlin.node.command.support.KeyRouting;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.lossless.InSyncMember;
 import dev.dunlin.node.relay.PrimaryPort;

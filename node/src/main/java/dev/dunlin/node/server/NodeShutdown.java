@@ -2,9 +2,9 @@
 package dev.dunlin.node.server;
 
 import dev.dunlin.node.cluster.ShutdownFailover;
-import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.Shutdown;
 import dev.dunlin.node.command.link.ClientWait;
+import dev.dunlin.node.command.services.Shutdown;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
@@ -12,8 +12,8 @@ import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.loop.Timer;
 import dev.dunlin.node.persistence.AppendOnlyFile;
 import dev.dunlin.node.persistence.DumpSaver;
-import dev.dunlin.node.replication.primary.ReplicaProgress;
 import dev.dunlin.node.replication.Replication;
+import dev.dunlin.node.replication.primary.ReplicaProgress;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

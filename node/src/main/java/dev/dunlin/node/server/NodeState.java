@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
-import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.session.Client;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.lossless.InSyncMember;
 import dev.dunlin.node.replication.sync.PrimaryAddress;
 import dev.dunlin.node.resp.RespError;

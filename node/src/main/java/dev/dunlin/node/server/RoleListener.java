@@ -2,16 +2,16 @@
 package dev.dunlin.node.server;
 
 import dev.dunlin.node.client.ClientRegistry;
-import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.lossless.Incarnation;
 import dev.dunlin.node.migration.KeyMigrator;
 import dev.dunlin.node.migration.SlotMigrator;
 import dev.dunlin.node.persistence.DumpSaver;
 import dev.dunlin.node.relay.PrimaryPort;
-import dev.dunlin.node.replication.sync.LinkState;
 import dev.dunlin.node.replication.Replication;
+import dev.dunlin.node.replication.sync.LinkState;
 import dev.dunlin.node.tracking.Tracking;
 import java.util.List;
 import org.slf4j.Logger;

@@ -2,12 +2,12 @@
 package dev.dunlin.node.server;
 
 import dev.dunlin.clusterbus.engine.CommitTracker.Stall;
-import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.KeyRouting;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.command.session.Client;
+import dev.dunlin.node.command.support.KeyRouting;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.durability.ReplyBarrier;
 import dev.dunlin.node.lossless.InSyncMember;
 import dev.dunlin.node.resp.RespError;

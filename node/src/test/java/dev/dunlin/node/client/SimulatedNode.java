@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import dev.dunlin.formats.memory.MappedBuffer;
-import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandHarness;
-import dev.dunlin.node.command.CommandTable;
 import dev.dunlin.node.command.Guards;
 import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.command.log.WriteLog;
+import dev.dunlin.node.command.session.Client;
+import dev.dunlin.node.command.table.CommandTable;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.loop.Timer;

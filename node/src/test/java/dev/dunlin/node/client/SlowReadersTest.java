@@ -3,8 +3,8 @@ package dev.dunlin.node.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.link.NoLink;
+import dev.dunlin.node.command.session.Client;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,6 +2,7 @@
 package dev.dunlin.node.command;
 
 import dev.dunlin.node.command.docs.CommandRows;
+import dev.dunlin.node.command.table.Command;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.Invariant;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.testkit.FailingAllocator;
 import dev.dunlin.testkit.Seeds;
 import io.netty.buffer.AbstractByteBufAllocator;

@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.node.command.session.Client;
 import org.junit.jupiter.api.Test;
 
 /// Commands about the cluster on a node that loads its data, and joins its cluster only then. So does the harness, which never joins one.

@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.RedisServer;
 import dev.dunlin.testkit.Seeds;

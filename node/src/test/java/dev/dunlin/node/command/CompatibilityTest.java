@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.node.command.table.CommandTable;
 import dev.dunlin.node.server.Families;
 import dev.dunlin.testkit.GeneratedPage;
 import dev.dunlin.testkit.Judge;

@@ -11,6 +11,7 @@ import dev.dunlin.formats.rdb.RdbEncoder;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.RdbType;
 import dev.dunlin.formats.rdb.RdbValue;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.testkit.Seeds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.store.keyspace.Keyspace;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.node.command.session.Client;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.base.Invariant;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.testkit.FailingAllocator;
 import dev.dunlin.testkit.ExpectedErrors;
 import dev.dunlin.testkit.Repetition;

@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.testkit.JsonDialectWrite;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -4,6 +4,9 @@ package dev.dunlin.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.command.events.KeyEvents;
+import dev.dunlin.node.command.table.Command;
+import dev.dunlin.node.command.table.CommandTable;
 import dev.dunlin.node.server.Families;
 import dev.dunlin.node.testkit.CheckedNodes;
 import java.nio.file.Path;

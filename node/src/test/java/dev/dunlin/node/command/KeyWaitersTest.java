@@ -4,6 +4,8 @@ package dev.dunlin.node.command;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.node.command.blocking.KeyWaiters;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.resp.ReplyWriter;
 import java.util.List;
 import java.util.function.IntPredicate;

@@ -4,6 +4,7 @@ package dev.dunlin.node.command;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.persistence.snapshot.SlicedDump;
 import java.util.HexFormat;
 import java.util.List;

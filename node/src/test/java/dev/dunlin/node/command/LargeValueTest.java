@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.store.keyspace.Defragmenter;
 import dev.dunlin.store.keyspace.ValueParts;
 import dev.dunlin.store.offheap.Entry;

@@ -4,6 +4,8 @@ package dev.dunlin.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.command.DataSetText.Detail;
+import dev.dunlin.node.command.session.Client;
+import dev.dunlin.node.command.table.Command;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;

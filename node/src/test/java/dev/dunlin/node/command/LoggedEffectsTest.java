@@ -4,6 +4,7 @@ package dev.dunlin.node.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Seeds;
 import dev.dunlin.testkit.Words;

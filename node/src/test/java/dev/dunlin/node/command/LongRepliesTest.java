@@ -5,6 +5,8 @@ import static dev.dunlin.node.resp.ReplyWriter.SHORT_BYTES_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.command.session.Client;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.resp.ReplyWriter;
 import java.util.ArrayList;
 import java.util.Collections;

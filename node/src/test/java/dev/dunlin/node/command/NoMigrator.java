@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.node.command.services.MigrateRequest;
+import dev.dunlin.node.command.services.Migrator;
 import java.util.function.Consumer;
 
 /// For a harness, which has no other nodes.

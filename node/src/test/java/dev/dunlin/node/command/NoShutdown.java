@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.node.command.services.Shutdown;
+import dev.dunlin.node.command.session.Client;
+
 /// The shutdown of a [CommandHarness], which is closed by its owner and never by a command.
 final class NoShutdown implements Shutdown {
     @Override

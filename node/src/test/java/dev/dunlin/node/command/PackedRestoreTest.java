@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.formats.rdb.DumpPayload;
 import dev.dunlin.formats.rdb.RdbEncoder;
 import dev.dunlin.formats.rdb.RdbType;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.testkit.Seeds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

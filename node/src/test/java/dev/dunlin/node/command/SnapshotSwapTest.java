@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.node.command.server.DataSetDigest;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.persistence.snapshot.KeyspaceLoader;
 import dev.dunlin.node.persistence.snapshot.KeyspaceSnapshot;
 import dev.dunlin.node.replication.sync.DataFormat;

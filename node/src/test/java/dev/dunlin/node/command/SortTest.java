@@ -6,6 +6,7 @@ import static dev.dunlin.node.command.CommandGenerator.pick;
 import static dev.dunlin.node.command.CommandGenerator.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Seeds;
 import java.io.IOException;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.node.command.table.Command;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -13,7 +13,7 @@ import dev.dunlin.node.acl.Catalog;
 import dev.dunlin.node.acl.User;
 import dev.dunlin.node.acl.UserSources;
 import dev.dunlin.node.acl.Users;
-import dev.dunlin.node.command.CommandTable;
+import dev.dunlin.node.command.table.CommandTable;
 import dev.dunlin.node.fuzz.FuzzTarget;
 import dev.dunlin.node.fuzz.Samples;
 import dev.dunlin.node.heap.HeapAccount;

@@ -3,9 +3,9 @@ package dev.dunlin.node.generated;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.dunlin.node.command.Command;
-import dev.dunlin.node.command.CommandTable;
 import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.command.table.Command;
+import dev.dunlin.node.command.table.CommandTable;
 import dev.dunlin.node.server.Families;
 import dev.dunlin.node.testkit.Argument;
 import java.util.Collections;

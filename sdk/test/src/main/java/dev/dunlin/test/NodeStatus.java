@@ -3,8 +3,8 @@ package dev.dunlin.test;
 
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.node.cluster.ClusterMember;
-import dev.dunlin.node.replication.sync.LinkState;
 import dev.dunlin.node.replication.Replication;
+import dev.dunlin.node.replication.sync.LinkState;
 import dev.dunlin.node.server.Node;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

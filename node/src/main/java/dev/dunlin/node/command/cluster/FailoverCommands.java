@@ -7,13 +7,13 @@ import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
 import static dev.dunlin.node.command.args.Flag.PLAIN_ARGS;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.replication.Failover;
-import dev.dunlin.node.replication.sync.PrimaryAddress;
 import dev.dunlin.node.replication.Replication;
+import dev.dunlin.node.replication.sync.PrimaryAddress;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.List;

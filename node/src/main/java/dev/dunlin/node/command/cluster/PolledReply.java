@@ -2,10 +2,10 @@
 package dev.dunlin.node.command.cluster;
 
 import dev.dunlin.clusterbus.engine.CommandResult;
-import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.NodeServices;
 import dev.dunlin.node.command.link.ClientWait;
+import dev.dunlin.node.command.services.NodeServices;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.loop.Timer;
 import dev.dunlin.node.resp.ReplyWriter;
 import org.jspecify.annotations.Nullable;

@@ -4,13 +4,13 @@ package dev.dunlin.node.command.cluster;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.node.cluster.ClusterMember;
-import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.link.ClientWait;
-import dev.dunlin.node.replication.primary.AckWaits;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.replication.Replication;
+import dev.dunlin.node.replication.primary.AckWaits;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 

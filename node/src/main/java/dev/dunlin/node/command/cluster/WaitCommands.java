@@ -3,17 +3,17 @@ package dev.dunlin.node.command.cluster;
 
 import static dev.dunlin.node.command.Rows.command;
 
-import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.NodeServices;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.link.ClientWait;
+import dev.dunlin.node.command.services.NodeServices;
+import dev.dunlin.node.command.session.Client;
+import dev.dunlin.node.command.table.Command;
+import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.replication.primary.AckWaits;
 import dev.dunlin.node.replication.primary.ReplicaAcks;
-import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.List;

@@ -11,12 +11,12 @@ import static dev.dunlin.node.command.args.Flag.SKIP_AUDIT;
 import static dev.dunlin.node.command.args.Flag.STALE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.link.ClientWait;
+import dev.dunlin.node.command.session.Client;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;

@@ -3,11 +3,11 @@ package dev.dunlin.node.command.connection;
 
 import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.node.acl.Users;
-import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.ClientLine;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.session.Client;
+import dev.dunlin.node.command.session.ClientLine;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.resp.RespError;
 import java.util.ArrayList;

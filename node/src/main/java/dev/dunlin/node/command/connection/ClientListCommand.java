@@ -3,11 +3,11 @@ package dev.dunlin.node.command.connection;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.ClientLine;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.command.session.Client;
+import dev.dunlin.node.command.session.ClientLine;
 import dev.dunlin.node.resp.ReplyWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@
 package dev.dunlin.node.command.connection;
 
 import dev.dunlin.clusterbus.model.Bytes;
-import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.tracking.Tracker;

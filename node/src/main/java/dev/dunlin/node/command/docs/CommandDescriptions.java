@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.docs;
 
-import dev.dunlin.node.command.Command;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.resp.ConstantReply;
 import dev.dunlin.node.resp.ReplyWriter;
 import java.util.HashMap;

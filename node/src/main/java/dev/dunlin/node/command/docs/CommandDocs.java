@@ -4,7 +4,7 @@ package dev.dunlin.node.command.docs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.base.Invariant;
-import dev.dunlin.node.command.Command;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.resp.ReplyWriter;
 import java.io.IOException;
 import java.io.InputStream;

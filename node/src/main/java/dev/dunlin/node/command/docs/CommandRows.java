@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.docs;
 
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.args.KeySpec;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.resp.ReplyWriter;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,11 +6,11 @@ import static dev.dunlin.node.command.args.Flag.LISTS_KEYS;
 import static dev.dunlin.node.command.args.Flag.READONLY;
 
 import dev.dunlin.formats.codec.Glob;
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.support.ScanOptions;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.store.keyspace.Database;
 import dev.dunlin.store.offheap.Entry;

@@ -9,13 +9,13 @@ import static dev.dunlin.node.command.args.Flag.READS_ANY_KEY;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.support.WorkLimit;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.config.ProcessDirectives;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;

@@ -11,7 +11,6 @@ import static dev.dunlin.node.command.args.Flag.WRITE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.formats.number.Decimal;
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
@@ -19,6 +18,7 @@ import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.support.ElementScan;
 import dev.dunlin.node.command.support.PickedPlaces;
 import dev.dunlin.node.command.support.ScanOptions;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.value.collection.HashValue;

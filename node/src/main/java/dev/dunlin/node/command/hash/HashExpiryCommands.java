@@ -9,10 +9,10 @@ import static dev.dunlin.node.command.args.Flag.READONLY;
 import static dev.dunlin.node.command.args.Flag.REPLIES_PER_ARG;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.KeySpec;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.store.value.collection.HashValue;
 import java.util.List;

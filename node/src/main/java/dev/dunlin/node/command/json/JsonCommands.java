@@ -6,7 +6,6 @@ import static dev.dunlin.node.command.args.Flag.MODULE;
 import static dev.dunlin.node.command.args.Flag.READONLY;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.Handler;
 import dev.dunlin.node.command.Rows;
@@ -15,6 +14,7 @@ import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.support.JsonWriteGuard;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.value.json.JsonException;

@@ -9,9 +9,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.base.HeapBudget;
 import dev.dunlin.formats.replication.ValkeyJsonRules;
-import dev.dunlin.node.command.NodeServices;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.log.Effects;
+import dev.dunlin.node.command.services.NodeServices;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.value.json.JsonPrinter;
 import java.util.ArrayList;

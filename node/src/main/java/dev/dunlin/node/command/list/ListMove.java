@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.KeyWaiters;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.args.KeySpec;
+import dev.dunlin.node.command.blocking.KeyWaiters;
 import dev.dunlin.node.command.support.KeyWait;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;

@@ -13,7 +13,7 @@ import dev.dunlin.lua.LuaString;
 import dev.dunlin.lua.LuaTable;
 import dev.dunlin.lua.Ops;
 import dev.dunlin.lua.library.Libraries;
-import dev.dunlin.node.command.Command;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.resp.RespError;
 import java.security.MessageDigest;
 import java.util.HexFormat;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.scripting;
 
-import dev.dunlin.node.command.NodeServices;
+import dev.dunlin.node.command.services.NodeServices;
 
 /// Who is to get the writes of a script, as `redis.set_repl` says.
 ///

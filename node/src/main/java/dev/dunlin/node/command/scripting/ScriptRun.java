@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.scripting;
 
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.table.Command;
 import java.util.List;
 
 /// One call of a script or function, one compilation, or one load of a library.

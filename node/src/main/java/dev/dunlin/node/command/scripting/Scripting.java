@@ -3,11 +3,11 @@ package dev.dunlin.node.command.scripting;
 
 import dev.dunlin.lua.LuaError;
 import dev.dunlin.lua.Ops;
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.Handler;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.stats.KeyspaceStats;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.FunctionLibraries;
 import java.util.ArrayList;

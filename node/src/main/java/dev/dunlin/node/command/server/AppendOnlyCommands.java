@@ -7,12 +7,12 @@ import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
 import static dev.dunlin.node.command.args.Flag.NO_ASYNC_LOADING;
 
 import dev.dunlin.base.UserData;
-import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.link.ClientWait;
+import dev.dunlin.node.command.session.Client;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.List;

@@ -2,11 +2,11 @@
 package dev.dunlin.node.command.server;
 
 import dev.dunlin.node.cluster.ClusterMember;
-import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.NodeServices;
 import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.command.link.PortKind;
+import dev.dunlin.node.command.services.NodeServices;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.observe.InfoText;
 

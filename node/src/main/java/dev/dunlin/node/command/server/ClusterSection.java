@@ -16,7 +16,7 @@ import dev.dunlin.node.backup.ServiceReports;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.ClientPerspective;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.NodeServices;
+import dev.dunlin.node.command.services.NodeServices;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.feed.ChangeFeed;

@@ -7,9 +7,7 @@ import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
 import dev.dunlin.node.command.ClientPerspective;
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandTable;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
@@ -18,6 +16,8 @@ import dev.dunlin.node.command.docs.CommandDocs;
 import dev.dunlin.node.command.docs.CommandRows;
 import dev.dunlin.node.command.docs.HelpText;
 import dev.dunlin.node.command.support.TextGlob;
+import dev.dunlin.node.command.table.Command;
+import dev.dunlin.node.command.table.CommandTable;
 import dev.dunlin.node.observe.BuiltInModule;
 import dev.dunlin.node.resp.ConstantReply;
 import dev.dunlin.node.resp.ReplyWriter;

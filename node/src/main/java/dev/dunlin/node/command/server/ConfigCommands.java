@@ -9,15 +9,15 @@ import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
 import static dev.dunlin.node.command.args.Flag.SKIP_AUDIT;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
-import dev.dunlin.node.command.AccessControl;
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.NodeServices;
+import dev.dunlin.node.command.access.AccessControl;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.docs.HelpText;
+import dev.dunlin.node.command.services.NodeServices;
 import dev.dunlin.node.command.support.TextGlob;
 import dev.dunlin.node.command.support.WorkLimit;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.config.ConfigRewrite;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Setting;

@@ -8,12 +8,12 @@ import static dev.dunlin.node.command.args.Flag.FLUSHES;
 import static dev.dunlin.node.command.args.Flag.READONLY;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.Watches;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Reach;
+import dev.dunlin.node.command.session.Watches;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.persistence.api.Persistence;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;

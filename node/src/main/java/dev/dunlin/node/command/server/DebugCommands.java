@@ -9,12 +9,12 @@ import static dev.dunlin.node.command.args.Flag.SKIP_KEYMISS;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
 import dev.dunlin.base.Invariant;
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.EntryDump;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.docs.HelpText;
+import dev.dunlin.node.command.support.EntryDump;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;

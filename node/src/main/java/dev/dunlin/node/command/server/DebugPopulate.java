@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.NodeServices;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.NativeCopy;
+import dev.dunlin.node.command.services.NodeServices;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.Database;
 import dev.dunlin.store.keyspace.ValueKind;

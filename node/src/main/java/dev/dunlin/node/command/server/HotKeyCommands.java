@@ -12,11 +12,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.docs.HelpText;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.observe.HeavyKeys;
 import dev.dunlin.node.observe.HotKeySession;
 import dev.dunlin.node.observe.ProcessStats;

@@ -7,9 +7,9 @@ import static dev.dunlin.node.command.args.Flag.STALE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.base.cluster.NodeStall;
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.observe.InfoSection;
 import dev.dunlin.node.resp.ReplyWriter;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@
 package dev.dunlin.node.command.server;
 
 import dev.dunlin.node.command.ClientPerspective;
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.NodeServices;
+import dev.dunlin.node.command.services.NodeServices;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.observe.BuiltInModule;

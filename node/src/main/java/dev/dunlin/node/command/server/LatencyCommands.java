@@ -10,12 +10,12 @@ import static dev.dunlin.node.command.args.Flag.SKIP_AUDIT;
 import static dev.dunlin.node.command.args.Flag.STALE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandTable;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.docs.HelpText;
+import dev.dunlin.node.command.table.Command;
+import dev.dunlin.node.command.table.CommandTable;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.observe.LatencyHistogram;
 import dev.dunlin.node.observe.LatencyMonitor;

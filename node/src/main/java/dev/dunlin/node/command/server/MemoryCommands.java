@@ -9,14 +9,14 @@ import static dev.dunlin.node.command.args.Flag.SKIP_KEYMISS;
 import static dev.dunlin.node.command.args.Flag.STALE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.docs.HelpText;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.command.support.KeyMemory;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.observe.MemoryFacts;
 import dev.dunlin.node.observe.MemoryReport;
 import dev.dunlin.node.resp.ReplyWriter;

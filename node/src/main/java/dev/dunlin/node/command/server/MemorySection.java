@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.server;
 
-import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.NodeServices;
+import dev.dunlin.node.command.services.NodeServices;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;

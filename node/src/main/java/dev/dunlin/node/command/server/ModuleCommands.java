@@ -10,12 +10,12 @@ import static dev.dunlin.node.command.args.Flag.NO_ASYNC_LOADING;
 import static dev.dunlin.node.command.args.Flag.SKIP_AUDIT;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.docs.HelpText;
 import dev.dunlin.node.command.support.ModuleList;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.config.AccessDirectives;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;

@@ -11,10 +11,10 @@ import static dev.dunlin.node.command.args.Flag.NO_MULTI;
 import static dev.dunlin.node.command.args.Flag.PLAIN_ARGS;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.persistence.api.Persistence;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;

@@ -10,10 +10,10 @@ import static dev.dunlin.node.command.args.Flag.READONLY;
 import static dev.dunlin.node.command.args.Flag.STALE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;

@@ -3,7 +3,7 @@ package dev.dunlin.node.command.server;
 
 import dev.dunlin.base.build.Build;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.NodeServices;
+import dev.dunlin.node.command.services.NodeServices;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;

@@ -12,13 +12,13 @@ import static dev.dunlin.node.command.args.Flag.SKIP_AUDIT;
 import static dev.dunlin.node.command.args.Flag.STALE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Reach;
 import dev.dunlin.node.command.docs.HelpText;
 import dev.dunlin.node.command.support.DiskWait;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.List;

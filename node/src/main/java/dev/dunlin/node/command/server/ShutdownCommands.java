@@ -11,13 +11,13 @@ import static dev.dunlin.node.command.args.Flag.PLAIN_ARGS;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
 import dev.dunlin.node.cluster.ClusterMember;
-import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.Shutdown;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.link.ClientWait;
+import dev.dunlin.node.command.services.Shutdown;
+import dev.dunlin.node.command.session.Client;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.HashSet;

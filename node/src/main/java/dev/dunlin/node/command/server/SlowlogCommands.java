@@ -8,11 +8,11 @@ import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.SKIP_AUDIT;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.docs.HelpText;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.observe.CommandLog;
 import dev.dunlin.node.observe.CommandLog.Kind;
 import dev.dunlin.node.resp.ReplyWriter;

@@ -2,7 +2,7 @@
 package dev.dunlin.node.command.server;
 
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.NodeServices;
+import dev.dunlin.node.command.services.NodeServices;
 import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.observe.InfoText;
 import dev.dunlin.node.observe.Observation;

@@ -9,13 +9,13 @@ import static dev.dunlin.node.command.args.Flag.READONLY;
 import static dev.dunlin.node.command.args.Flag.STREAMS_ARGS;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.support.ElementScan;
 import dev.dunlin.node.command.support.PickedPlaces;
 import dev.dunlin.node.command.support.ScanOptions;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.value.collection.SetMember;

@@ -11,10 +11,10 @@ import static dev.dunlin.node.command.sketch.Sketches.fact;
 import static dev.dunlin.node.command.sketch.Sketches.row;
 
 import dev.dunlin.formats.sketch.SketchType;
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.config.FilterDirectives;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;

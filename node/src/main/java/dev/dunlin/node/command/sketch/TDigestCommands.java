@@ -9,11 +9,11 @@ import static dev.dunlin.node.command.sketch.Sketches.row;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.formats.sketch.TDigestLayout;
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.value.sketch.TDigest;

@@ -8,11 +8,11 @@ import static dev.dunlin.node.command.args.Flag.MOVABLEKEYS;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.support.KeyWait;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.value.collection.SortedSetValue;

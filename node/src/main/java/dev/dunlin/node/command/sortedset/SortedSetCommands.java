@@ -10,7 +10,6 @@ import static dev.dunlin.node.command.args.Flag.STREAMS_ARGS;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
 import dev.dunlin.formats.number.ScoreText;
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
@@ -18,6 +17,7 @@ import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.support.ElementScan;
 import dev.dunlin.node.command.support.PickedPlaces;
 import dev.dunlin.node.command.support.ScanOptions;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.resp.DoubleText;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;

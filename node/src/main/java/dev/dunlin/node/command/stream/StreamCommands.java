@@ -12,13 +12,13 @@ import static dev.dunlin.node.command.args.Flag.REPLIES_PER_ARG;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
 import dev.dunlin.formats.rdb.Repair;
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.Handler;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.link.ClientLink;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.type.RepairLog;

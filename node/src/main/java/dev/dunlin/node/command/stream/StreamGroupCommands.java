@@ -8,13 +8,13 @@ import static dev.dunlin.node.command.args.Flag.STALE;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.Rows;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.docs.HelpText;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.value.stream.StreamGroups;

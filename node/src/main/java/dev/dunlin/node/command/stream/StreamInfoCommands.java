@@ -6,13 +6,13 @@ import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.READONLY;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.Rows;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.docs.HelpText;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.value.stream.StreamCursor;

@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.clusterbus.model.Bytes;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.KeyWaiters;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.blocking.KeyWaiters;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.ValueKind;

@@ -12,12 +12,12 @@ import static dev.dunlin.node.command.args.Flag.WRITE;
 
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.number.Decimal;
-import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.support.ExpiryTime;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.Database;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.support;
 
-import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.link.ClientWait;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.function.Consumer;

@@ -2,9 +2,9 @@
 package dev.dunlin.node.command.support;
 
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.KeyWaiters;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.blocking.KeyWaiters;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.value.string.LongDouble;

@@ -3,8 +3,8 @@ package dev.dunlin.node.persistence.snapshot;
 
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.formats.rdb.RdbWriter;
-import dev.dunlin.node.replication.sync.DataFormat;
 import dev.dunlin.node.replication.log.SnapshotCut;
+import dev.dunlin.node.replication.sync.DataFormat;
 import dev.dunlin.store.keyspace.Keyspace;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

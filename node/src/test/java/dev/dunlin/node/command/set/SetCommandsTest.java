@@ -3,10 +3,10 @@ package dev.dunlin.node.command.set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandHarness;
 import dev.dunlin.node.command.Reply;
 import dev.dunlin.node.command.RespConnection;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.testkit.Judge;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package dev.dunlin.node.command.sketch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandHarness;
+import dev.dunlin.node.command.session.Client;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

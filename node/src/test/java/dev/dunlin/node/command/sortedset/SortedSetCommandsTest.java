@@ -3,9 +3,9 @@ package dev.dunlin.node.command.sortedset;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandHarness;
 import dev.dunlin.node.command.RespConnection;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.testkit.Judge;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,11 +3,11 @@ package dev.dunlin.node.command.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandHarness;
 import dev.dunlin.node.command.LoggedEffectsTest;
 import dev.dunlin.node.command.RespConnection;
 import dev.dunlin.node.command.StreamGenerator;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Seeds;
 import dev.dunlin.testkit.Words;

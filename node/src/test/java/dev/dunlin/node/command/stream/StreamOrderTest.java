@@ -3,9 +3,9 @@ package dev.dunlin.node.command.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandHarness;
 import dev.dunlin.node.command.Reply;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.command.sketch.Payloads;
 import java.util.List;
 import java.util.Random;

@@ -9,7 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dunlin.node.command.CommandTable;
+import dev.dunlin.node.command.table.CommandTable;
 import dev.dunlin.node.config.CommandLine;
 import dev.dunlin.node.config.ConfigRewrite;
 import dev.dunlin.node.config.FilterDirectives;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server.resources;
 
-import dev.dunlin.node.command.Command;
+import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.server.resources.CommandShapes.Shape;
 import dev.dunlin.testkit.Words;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package dev.dunlin.node.server.resources;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.command.Command;
-import dev.dunlin.node.command.CommandTable;
 import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.command.table.Command;
+import dev.dunlin.node.command.table.CommandTable;
 import dev.dunlin.node.server.Families;
 import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.ServerProcess;

@@ -6,8 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.command.AclGenerator;
-import dev.dunlin.node.command.Command;
-import dev.dunlin.node.command.CommandTable;
+import dev.dunlin.node.command.table.Command;
+import dev.dunlin.node.command.table.CommandTable;
 import dev.dunlin.node.server.Families;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.RawConnection;

@@ -5,7 +5,7 @@ import static dev.dunlin.node.server.TestNodes.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dunlin.node.command.CommandTable;
+import dev.dunlin.node.command.table.CommandTable;
 import dev.dunlin.node.config.CommandLine;
 import dev.dunlin.node.server.Families;
 import dev.dunlin.node.server.Node;

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.base.config.StoredConfiguration;
-import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandHarness;
+import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
 import java.nio.file.Files;
