@@ -47,6 +47,8 @@ interface Shard {
 /** The page adds findings of its own, and knows the change that ends some. */
 interface Finding extends Api.Finding {
   change?: Change;
+  /** The page that helps, if no change does. */
+  link?: { text: string; href: string };
   /** The other findings of the outage that this one explains. */
   related?: Finding[];
 }

@@ -75,7 +75,9 @@ function hotShard(status, load) {
   const index = load.slots.findIndex((slot) => owned.some(({ first, last }) => first <= slot && slot <= last));
   const slot =
     index < 0 ? '' : ` Its hottest slot is ${load.slots[index]}, with ${whole(load.commandsPerSecond[index] ?? 0)} commands per second.`;
-  const change = rebalance('ops');
+  // A rebalance moves whole slots, so it cannot help if one slot alone makes a shard hot.
+  const oneSlot = (load.commandsPerSecond[index] ?? 0) >= HOT_RATIO * fair * total;
+  const change = oneSlot ? undefined : rebalance('ops');
   const evidence = `It serves ${percent(busiest.commandsPerSecond / total)} of all commands; an even share is ${percent(fair)}.${slot}`;
   return [
     {
@@ -83,11 +85,12 @@ function hotShard(status, load) {
       severity: 'SEVERITY_WARN',
       object: busiest.primaryAddress,
       evidence,
-      remedy: clusterctl(...change.args),
+      remedy: clusterctl(...(change?.args ?? ['top', '--once'])),
       remedyArguments: [],
       note: '',
       advice: [],
       change,
+      link: oneSlot ? { text: 'Find the hot key', href: `#/traffic?slot=${load.slots[index]}` } : undefined,
     },
   ];
 }

@@ -42,7 +42,7 @@ function relatedList(related, said) {
 }
 
 /** @param {Finding} finding */
-export function findingRow({ id, severity, object, evidence, remedy, note, change, related = [] }) {
+export function findingRow({ id, severity, object, evidence, remedy, note, change, link, related = [] }) {
   const label =
     severity === 'SEVERITY_ERROR' ? badge('bad', 'Error') : severity === 'SEVERITY_WARN' ? badge('warn', 'Warning') : badge('info', 'Note');
   const lastResort = isLastResort({ id, change });
@@ -63,6 +63,7 @@ export function findingRow({ id, severity, object, evidence, remedy, note, chang
       related.length > 0 && relatedList(related, [remedy, note, start]),
     ),
     change && reviewButton(change, lastResort),
+    link && h('a', { href: link.href }, link.text),
   );
 }
 
