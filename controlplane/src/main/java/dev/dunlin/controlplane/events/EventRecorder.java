@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -136,7 +135,7 @@ public final class EventRecorder {
                             unixMs.getAsLong(),
                             Event.Kind.WORKFLOW,
                             workflow.id(),
-                            kind.toLowerCase(Locale.ROOT).replace('_', ' ') + " " + outcome,
+                            workflow.plan().title() + " " + outcome,
                             Map.of(
                                     "kind",
                                     kind,

@@ -4,6 +4,7 @@ package dev.dunlin.test;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.replication.Replication;
+import dev.dunlin.node.replication.sync.PrimaryAddress;
 import dev.dunlin.node.replication.sync.LinkState;
 import dev.dunlin.node.server.Node;
 import java.util.Objects;
@@ -23,7 +24,7 @@ record NodeStatus(
         ClusterMember member = node.services().cluster();
         return new NodeStatus(
                 node.port(),
-                replication.primary().map(Replication.Primary::port).orElse(0),
+                replication.primary().map(PrimaryAddress::port).orElse(0),
                 replication.isReplica()
                         ? replication.asReplica().linkState() == LinkState.CONNECTED
                         : member == null || member.mayServe(),
