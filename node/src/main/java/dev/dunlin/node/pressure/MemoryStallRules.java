@@ -55,7 +55,7 @@ final class MemoryStallRules {
     /// {@return whether a demand fits if it ignores its mark and its turn}
     ///
     /// A client that holds input may take the reserve and the slack, because it can free that input only by finishing. A reply may not, except for the
-    /// part that clients behind it hold.
+    /// part that clients behind it cannot free before they get more.
     boolean fitsBeyondMark(QueuePlace place, Demand demand, PressureRules rules) {
         return demand.isQuick() || missingBytes(place, demand, rules) <= 0;
     }
@@ -72,8 +72,9 @@ final class MemoryStallRules {
     /// reserve, and beyond it towards half of what short commands may add to the room.
     private long keptByReply(QueuePlace place, PressureRules rules) {
         long freeBytes = rules.reserveBytes() - holdings.unaskedBytes();
+        long behindBytes = Math.max(0, overtakers.bytesBeside(place) - holdings.overtakingBytes());
         return freeBytes >= 0
-                ? Math.max(0, freeBytes - overtakers.bytesBeside(place))
+                ? Math.max(0, freeBytes - behindBytes)
                 : Math.max(freeBytes, -rules.shortExcessBytes() / 2);
     }
 
@@ -118,11 +119,7 @@ final class MemoryStallRules {
                 ended();
                 return Relief.of(place, Turn.BEYOND_MARK);
             }
-            long creditedBytes =
-                    place.inputBytes() > 0
-                            ? 0
-                            : Math.max(0, rules.reserveBytes() - holdings.unaskedBytes());
-            if (missingBytes <= holdings.overtakingBytes() - creditedBytes) {
+            if (missingBytes <= holdings.overtakingBytes()) {
                 ended();
                 awaitsOvertakers = true;
                 return Relief.NONE;

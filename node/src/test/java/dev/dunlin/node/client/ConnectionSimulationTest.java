@@ -170,8 +170,7 @@ class ConnectionSimulationTest {
         if (!events.mayDelayWrites()
                 && !events.logBorrows
                 && !events.crowd
-                && groups.stream().noneMatch(Group::mayUseReserve)
-                && !(groups.size() > 1 && plans.stream().anyMatch(workloads::sharesReserve))) {
+                && groups.stream().noneMatch(Group::mayUseReserve)) {
             assertThat(limiter.longestRoundMs)
                     .as("a short script beside " + groups)
                     .isLessThanOrEqualTo(quickMsMax);

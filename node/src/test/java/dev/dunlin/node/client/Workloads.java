@@ -69,12 +69,6 @@ record Workloads(Random random, long roomBytes) {
         return PressureRules.replyBytesMax(roomBytes) - roomBytes / 64;
     }
 
-    /// {@return whether its reply is so long that medium ones of other groups, which have overtaken it, lie in the reserve}
-    boolean sharesReserve(Plan plan) {
-        long bytesMax = PressureRules.replyBytesMax(roomBytes) - roomBytes / 16;
-        return plan.round().getFirst().replyBytes() > bytesMax;
-    }
-
     List<Plan> draw(Group group) {
         long bytes =
                 switch (group) {

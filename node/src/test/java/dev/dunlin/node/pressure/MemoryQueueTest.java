@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.pressure.FakeNode.FakeClient;
 import dev.dunlin.node.pressure.QueuePlace.Answer;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -27,17 +28,26 @@ class MemoryQueueTest {
     }
 
     @Test
-    void givenManyMediumReplies_whenTheyOvertake_thenTheyLeaveRoomForTheFirstInTheQueue() {
+    void givenManyMediumReplies_whenTheyOvertake_thenTheLongestGetsItsTurnAndLeavesTheReserve() {
         FakeClient slow = node.connect().reads(20 * MIB);
         FakeClient first = node.connect().reads(56 * MIB);
 
-        assertThat(Stream.generate(() -> node.connect().reads(MIB).answer).limit(30))
-                .filteredOn(Answer.GO::equals)
-                .hasSize(4);
+        List<FakeClient> overtakers =
+                Stream.generate(() -> node.connect().reads(MIB))
+                        .limit(30)
+                        .filter(client -> client.answer == Answer.GO)
+                        .toList();
+        assertThat(overtakers).hasSize(4);
         slow.leaves();
         node.serve();
+        assertThat(node.connect().runsScript(SCRIPT, 0).answer).isEqualTo(Answer.GO);
 
+        for (FakeClient overtaker : overtakers) {
+            overtaker.leaves();
+            node.serve();
+        }
         assertThat(first.answer).isEqualTo(Answer.GO);
+        assertThat(node.connect().runsScript(SCRIPT, 0).answer).isEqualTo(Answer.GO);
     }
 
     @Test
@@ -59,10 +69,14 @@ class MemoryQueueTest {
         node.connect().place.repliedLong(SCRIPT, 58 * MIB);
         FakeClient slow = node.connect().reads(20 * MIB);
         FakeClient worker = node.connect().runsScript(SCRIPT, 10);
-        assertThat(Stream.generate(() -> node.connect().uploads(MIB).answer).limit(3))
-                .containsOnly(Answer.GO);
+        List<FakeClient> uploads =
+                Stream.generate(() -> node.connect().uploads(MIB)).limit(3).toList();
+        assertThat(uploads).allMatch(upload -> upload.answer == Answer.GO);
 
         slow.leaves();
+        node.serve();
+        assertThat(node.connect().uploads(MIB).answer).as("a later upload").isEqualTo(Answer.WAIT);
+        uploads.getFirst().leaves();
         node.serve();
 
         assertThat(worker.answer).isEqualTo(Answer.GO);
