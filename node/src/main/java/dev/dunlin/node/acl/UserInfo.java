@@ -30,6 +30,11 @@ public record UserInfo(Users users, User caller) {
     }
 
     private boolean isVisible() {
-        return users.mayRun(caller, UserCounters.PERMISSION);
+        return callerMayRun(UserCounters.PERMISSION);
+    }
+
+    /// @param command one without keys, which shows what a section would show
+    public boolean callerMayRun(String command) {
+        return users.mayRun(caller, command);
     }
 }

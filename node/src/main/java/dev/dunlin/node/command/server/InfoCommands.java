@@ -33,16 +33,8 @@ public final class InfoCommands {
         for (int i = 1; i < args.count(); i++) {
             names.add(args.text(i));
         }
-        var report = new InfoReport(ctx, ctx.client().seesStandalone(), maySeeStalls(ctx, args));
+        boolean listsStalls = ctx.access().info().callerMayRun(NodeStall.RIGHT);
+        var report = new InfoReport(ctx, ctx.client().seesStandalone(), listsStalls);
         reply.verbatim("txt", report.text(InfoSection.of(names)).getBytes(UTF_8));
-    }
-
-    /// SLOWLOG GET has no keys, so the arguments make no difference.
-    private static boolean maySeeStalls(CommandContext ctx, Args args) {
-        Command slowlog = ctx.services().commands().original("slowlog");
-        return slowlog != null
-                && slowlog.subcommands().stream()
-                        .filter(command -> command.name().equals(NodeStall.RIGHT))
-                        .anyMatch(command -> ctx.access().allows(ctx.client(), command, args));
     }
 }
