@@ -53,10 +53,10 @@ public final class BackPressure {
         return queue.isEmpty() ? memory.plentyBytes() : -1;
     }
 
-    /// {@return how much to read from a socket at once} What is read must be kept, even if its client has to wait for memory or
-    /// for a slow script.
+    /// {@return how much to read from a socket at once} What is read must be kept, even if its client has to wait for memory, for
+    /// a slow script or for a pause. So a whole request is read without asking only while memory is plentiful.
     public int readBytesMax() {
-        return queue.isEmpty() && !ready.isSuspended()
+        return unaskedReplyBytes() >= 0 && !ready.isSuspended()
                 ? Integer.MAX_VALUE
                 : (int) memory.unaskedBytes();
     }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -50,6 +51,28 @@ class ConnectionSimulationTest {
         assertThatThrownBy(
                         () -> LongStream.range(firstSeed, 300).forEach(seed -> simulate(seed, bug)))
                 .hasMessageContaining(failure);
+    }
+
+    @Test
+    void givenHeldWrites_whenACrowdSendsWholeRequests_thenAllWaitTheirTurn() {
+        long roomBytes = 16 * MIB;
+        var memory = new SimulatedMemory(roomBytes, 0, 0);
+        var log = new SimulatedLog(Mode.LOSSLESS);
+        List<Step> round = List.of(Step.of(Step.Kind.POP, "key", 0).sending(1, 60_000));
+        var plan = new Plan("a writer", Habit.READS_WHILE_SENDING, round, 1, 100, MIB);
+        try (var node =
+                new SimulatedNode(
+                        new Random(1), memory, SimulatedMemory.shares(roomBytes), log, Bug.NONE)) {
+            List<SimulatedClient> crowd =
+                    Stream.generate(() -> new SimulatedClient(node, plan)).limit(1000).toList();
+
+            while (node.nowMs() < 5_000) {
+                log.hasLease = node.nowMs() > 1_000;
+                node.step();
+            }
+
+            assertThat(crowd).allMatch(SimulatedClient::isDone);
+        }
     }
 
     /// What happens to the node during a run.

@@ -146,9 +146,11 @@ record Workloads(Random random, long roomBytes) {
         long bytes = between(16 << 10, 2L * SHORT_BYTES_MAX);
         List<Step> round = List.of(Step.of(Kind.POP, "key", 0).sending(1, bytes));
         long startMs = random.nextInt(3000);
+        // A request that arrives whole is complete before its client has asked for room.
+        long bytesPerStep = startMs % 2 == 0 ? bytes / 4 : 2 * bytes;
         return Collections.nCopies(
                 random.nextInt(300, 700),
-                new Plan("a crowd", Habit.READS_WHILE_SENDING, round, 1, startMs, bytes / 4));
+                new Plan("a crowd", Habit.READS_WHILE_SENDING, round, 1, startMs, bytesPerStep));
     }
 
     /// {@return a client whose scripts take so long that the others are served in between}
