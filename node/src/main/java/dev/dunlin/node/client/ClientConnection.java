@@ -60,6 +60,9 @@ final class ClientConnection implements ClientLink {
     private State state = State.OPEN;
     private @Nullable CloseReason closeReason;
 
+    /// Why it closes after its last reply.
+    private CloseReason lastReason = CloseReason.FINISHED;
+
     /// Whether it is among the [ReadyClients].
     private boolean isReady;
 
@@ -248,7 +251,7 @@ final class ClientConnection implements ClientLink {
         if (input.isBorrowed()) {
             parts.ready.run();
         }
-        close(state == State.DRAINING ? CloseReason.FINISHED : CloseReason.DISCONNECTED);
+        close(state == State.DRAINING ? lastReason : CloseReason.DISCONNECTED);
         countUnauthenticated(0);
     }
 
@@ -315,9 +318,7 @@ final class ClientConnection implements ClientLink {
 
     /// Draws the consequences of what has run: whether to read on, and whether to close.
     void settle() {
-        if (!client.closeAfterReply()) {
-            reads.update();
-        }
+        reads.update();
         closeIfInputEnded();
     }
 
@@ -332,6 +333,11 @@ final class ClientConnection implements ClientLink {
 
     void commandHeld() {
         commandHeldAtMs = commandHeldAtMs == NOT_HELD ? parts.loop.steadyMs() : commandHeldAtMs;
+    }
+
+    @Override
+    public boolean retriesHeldCommand() {
+        return isReady && commandHeldAtMs != NOT_HELD;
     }
 
     void commandRan() {
@@ -488,13 +494,30 @@ final class ClientConnection implements ClientLink {
                 || client.waitsFor(ClientWait.Kind.ANSWERED)) {
             return;
         }
-        if (client.replica() || client.blocked() != null || output.bytes() == 0) {
+        if (output.bytes() == 0) {
             close(CloseReason.DISCONNECTED);
-        } else if (output.isIdle()) {
-            closeWhenSent();
-        } else if (!output.stopsCommands()) {
-            client.closeAfterReplies();
+        } else if (client.blocked() != null || !output.stopsCommands()) {
+            endInput(CloseReason.DISCONNECTED);
         }
+    }
+
+    /// Drops the commands that have not run or that wait, and closes after the replies of the others. One of those may be the only
+    /// copy of a job.
+    void endInput(CloseReason reason) {
+        if (!isOpen() || client.replica()) {
+            close(reason);
+            return;
+        }
+        lastReason = reason;
+        ClientWait wait = client.blocked();
+        if (wait != null && wait.kind() != ClientWait.Kind.ANSWERED) {
+            wait.cancel();
+            client.unblock(wait.kind());
+        }
+        input.close();
+        room.inputEnded();
+        client.closeAfterReplies();
+        output.sendSoon();
     }
 
     private void closeWhenSent() {
@@ -594,10 +617,11 @@ final class ClientConnection implements ClientLink {
             return ofReply;
         }
         ClientWait wait = client.blocked();
+        if (wait == null && room.isWaiting()) {
+            return new Delay(Delay.Cause.MEMORY, room.place().waitsSinceMs());
+        }
         if (wait == null) {
-            return room.isWaiting()
-                    ? new Delay(Delay.Cause.MEMORY, room.place().waitsSinceMs())
-                    : null;
+            return retriesHeldCommand() ? new Delay(Delay.Cause.HELD, commandHeldAtMs) : null;
         }
         return switch (wait.kind()) {
             case COMMAND, ANSWERED -> new Delay(Delay.Cause.COMMAND, client.lastCommandAtMs());

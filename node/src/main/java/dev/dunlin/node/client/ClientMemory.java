@@ -448,15 +448,19 @@ public final class ClientMemory implements Meter {
                 .orElse(null);
     }
 
-    void evict(Client client, String reason) {
+    private void evict(Client client, String reason) {
         measuredBytes -= client.memoryBytes();
         measuredHeapBytes -= client.heap().bytes();
+        noteEvicted(client, reason);
+        client.link().close(CloseReason.EVICTED);
+    }
+
+    void noteEvicted(Client client, String reason) {
         LOG.info(
                 "client evicted reason=\"{}\" client=\"{}\"",
                 reason,
                 ClientLine.describe(client, steadyMs.getAsLong()));
         stats.evictedClients++;
-        client.link().close(CloseReason.EVICTED);
     }
 
     static boolean counts(Client client) {

@@ -7,6 +7,7 @@ import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.link.ClientRoom;
 import dev.dunlin.node.command.link.ClientWait;
+import dev.dunlin.node.command.link.CloseReason;
 import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.pressure.Holder;
@@ -243,7 +244,8 @@ final class ConnectionRoom implements ClientRoom, Holder {
         long moreBytes = RequestRoom.growthBytes(connection.input().capacity(), bytes);
         Answer answer = askForInput(bytes + client().transaction().memoryBytes(), moreBytes);
         if (answer == Answer.REFUSE) {
-            memory.evict(client(), "its request does not fit");
+            memory.noteEvicted(client(), "its request does not fit");
+            connection.endInput(CloseReason.EVICTED);
         }
         return answer == Answer.GO;
     }
@@ -262,6 +264,13 @@ final class ConnectionRoom implements ClientRoom, Holder {
         if (!isHeld() || place.hasBacklog()) {
             place.needsNoInput();
         }
+    }
+
+    /// Called when none of the client's commands will run any more.
+    void inputEnded() {
+        retry = null;
+        dueRetry = null;
+        place.leave();
     }
 
     void keepsInput() {

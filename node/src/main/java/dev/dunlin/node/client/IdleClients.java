@@ -2,7 +2,6 @@
 package dev.dunlin.node.client;
 
 import dev.dunlin.node.command.link.CloseReason;
-import dev.dunlin.node.command.observe.Monitors;
 import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.command.session.ExpiryHolds;
 import dev.dunlin.node.config.NetworkDirectives;
@@ -17,13 +16,11 @@ public final class IdleClients {
 
     private final Settings settings;
     private final ClientRegistry registry;
-    private final Monitors monitors;
     private long lookedAtMs;
 
-    public IdleClients(Settings settings, ClientRegistry registry, Monitors monitors) {
+    public IdleClients(Settings settings, ClientRegistry registry) {
         this.settings = settings;
         this.registry = registry;
-        this.monitors = monitors;
     }
 
     public void tick(long steadyMs) {
@@ -46,12 +43,12 @@ public final class IdleClients {
         }
     }
 
-    private boolean mayBeIdle(Client client) {
+    private static boolean mayBeIdle(Client client) {
         return client.replica()
                 || client.isInternal()
                 || client.isSubscribed()
                 || client.keepsExpiredSinceMs() != ExpiryHolds.NONE
                 || client.blocked() != null
-                || monitors.has(client);
+                || client.monitors();
     }
 }

@@ -42,7 +42,7 @@ final class ReadControl {
     /// Stops reading if more input would have no room, or could not run. Otherwise goes on. A little input is always read, which also
     /// shows when the client has disconnected.
     void update() {
-        if (!connection.isOpen()) {
+        if (!connection.isOpen() || connection.client().closeAfterReply()) {
             return;
         }
         boolean isLittle = input.isEmpty() || input.waitingBytes() <= parts.memory.unaskedBytes();
@@ -85,12 +85,12 @@ final class ReadControl {
         }
     }
 
-    /// {@return whether so much input is too much, so that the connection has been closed}
+    /// {@return whether so much input is too much, so that the connection takes no more}
     boolean closesAbove(long bytes) {
         long bytesMax = inputBytesMax();
         if (bytes > bytesMax) {
             parts.accounting.inputOverrun(connection.client(), bytesMax);
-            connection.close(CloseReason.QUERY_BUFFER_LIMIT);
+            connection.endInput(CloseReason.QUERY_BUFFER_LIMIT);
         }
         return bytes > bytesMax;
     }

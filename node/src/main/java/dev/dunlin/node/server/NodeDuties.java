@@ -36,7 +36,7 @@ final class NodeDuties {
                 new Demotions(
                         parts.policy, parts.sentinel, parts.clients, () -> checkBlocked(parts));
         parts.keyspace.feed().onRefusal(() -> demotions.demoted(parts::offer));
-        var idleClients = new IdleClients(parts.settings, parts.clients, parts.context.monitors());
+        var idleClients = new IdleClients(parts.settings, parts.clients);
         var slowReaders = new SlowReaders(parts.clients::all);
         return new Duties()
                 .add("observation", this::observe)

@@ -88,4 +88,7 @@ public interface ClientLink extends Subscriber.Outlet {
 
     /// {@return what the client is waiting for, or null} A reply that waits comes before a later command that waits.
     @Nullable Delay delay();
+
+    /// {@return whether its held command is about to be tried again} That happens at each tick, and does not end its wait.
+    boolean retriesHeldCommand();
 }

@@ -111,6 +111,11 @@ public class NoLink implements ClientLink {
     }
 
     @Override
+    public boolean retriesHeldCommand() {
+        return false;
+    }
+
+    @Override
     public long takesNothingMs() {
         return 0;
     }

@@ -51,16 +51,14 @@ public final class Monitors {
         return clients.isEmpty();
     }
 
-    public boolean has(Client client) {
-        return clients.contains(client);
-    }
-
     public void add(Client client) {
         clients.add(client);
+        client.monitors(true);
     }
 
     public void remove(Client client) {
         clients.remove(client);
+        client.monitors(false);
     }
 
     /// Sends a command that has run to all of them.

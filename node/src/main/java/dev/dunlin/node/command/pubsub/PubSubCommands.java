@@ -161,8 +161,8 @@ public final class PubSubCommands {
                                     args.bytes(1),
                                     args.address(2),
                                     args.bytes(2)));
-            if (ctx.client().isSubscribed()) {
-                // Its own message follows the reply at once.
+            if (ctx.client().isSubscribed() && !ctx.client().wantsNoReply()) {
+                // Its own message follows the reply at once, and must not be dropped with it.
                 writeWaiting(ctx, ctx.client().subscriber(), reply);
             }
         };

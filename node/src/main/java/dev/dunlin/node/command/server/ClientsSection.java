@@ -30,7 +30,7 @@ final class ClientsSection {
         for (Client client : services.clients()) {
             connected += client.replica() || client.port() == PortKind.SENTINEL ? 0 : 1;
             ClientWait wait = client.blocked();
-            blocked += wait == null ? 0 : 1;
+            blocked += wait != null || client.link().retriesHeldCommand() ? 1 : 0;
             withTimeout += wait != null && wait.hasTimeout() ? 1 : 0;
             subscribed += client.isSubscribed() ? 1 : 0;
             atPrimaryPort += client.port() == PortKind.PRIMARY ? 1 : 0;

@@ -66,6 +66,7 @@ public final class Client {
     private boolean standalonePort;
     private boolean fromPrimary;
     private boolean replaysValkey;
+    private boolean monitors;
     private boolean replica;
     private boolean script;
     private @Nullable Client scriptSender;
@@ -482,6 +483,15 @@ public final class Client {
 
     public void replaysValkey(boolean yes) {
         replaysValkey = yes;
+    }
+
+    /// {@return whether it has sent MONITOR}
+    public boolean monitors() {
+        return monitors;
+    }
+
+    public void monitors(boolean yes) {
+        monitors = yes;
     }
 
     /// {@return whether a script sends the commands}

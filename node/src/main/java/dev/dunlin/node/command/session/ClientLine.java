@@ -87,6 +87,7 @@ public final class ClientLine {
     /// {@return a letter for each state, in Redis's order; `N` for none}
     public static String flags(Client client) {
         var letters = new StringBuilder();
+        flag(letters, client.monitors(), 'O');
         flag(letters, client.replica(), 'S');
         flag(letters, client.fromPrimary(), 'M');
         flag(letters, client.isSubscribed(), 'P');

@@ -36,7 +36,7 @@ public final class Revocation {
     private static boolean mayStay(CommandContext ctx, Client client, User user) {
         return user.equals(ctx.access().users().find(user.name()))
                 && (!client.isSubscribed() || mayHearAll(client.subscriber(), user))
-                && (!ctx.monitors().has(client) || mayRun(ctx, user, "monitor"))
+                && (!client.monitors() || mayRun(ctx, user, "monitor"))
                 && (!client.replica() || mayRun(ctx, user, "psync") || mayRun(ctx, user, "sync"));
     }
 

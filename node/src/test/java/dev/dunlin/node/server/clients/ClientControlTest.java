@@ -264,6 +264,27 @@ class ClientControlTest {
     }
 
     @Test
+    void givenRepliesOff_whenASubscriberPublishesToItself_thenItGetsTheMessage() {
+        try (var client = connect()) {
+            client.send("HELLO 3\r\nSUBSCRIBE c\r\nCLIENT REPLY OFF\r\nPUBLISH c own\r\n");
+
+            assertThat(client.send("CLIENT REPLY ON\r\nPING\r\n").rest())
+                    .contains("$1\r\nc\r\n$3\r\nown\r\n");
+        }
+    }
+
+    @Test
+    void givenAMonitor_whenListed_thenItHasRedissFlagUntilItResets() {
+        try (var client = connect()) {
+            assertThat(client.call("MONITOR")).isEqualTo("+OK");
+            assertThat(TestNodes.ask(node, "CLIENT", "LIST")).contains(" flags=O ");
+
+            assertThat(client.call("RESET")).isEqualTo("+RESET");
+            assertThat(TestNodes.ask(node, "CLIENT", "LIST")).doesNotContain(" flags=O ");
+        }
+    }
+
+    @Test
     void givenRepliesOff_whenCommandsRun_thenTheyHaveEffectButNoReply() {
         try (var client = connect()) {
             client.send("CLIENT REPLY OFF\r\nSET k v\r\nNOSUCH\r\nGET k\r\nCLIENT REPLY ON\r\n");

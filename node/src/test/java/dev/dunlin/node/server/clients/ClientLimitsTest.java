@@ -62,6 +62,19 @@ class ClientLimitsTest {
     }
 
     @Test
+    void givenAPop_whenTheNextRequestIsTooLong_thenTheJobArrivesBeforeTheClose() throws Exception {
+        other.call("CONFIG", "SET", "client-query-buffer-limit", "1mb");
+        other.call("RPUSH", "jobs", "job");
+        try (var client = new RawConnection(node.port())) {
+            client.send("LPOP jobs\r\n*2\r\n$4\r\nECHO\r\n$2000000\r\n" + "x".repeat(100_000));
+
+            assertThat(client.reply()).isEqualTo("$job");
+        }
+        assertThat(info("client_query_buffer_limit_disconnections")).isEqualTo(1);
+        Await.until("it is gone", 10_000, () -> clients() == 1);
+    }
+
+    @Test
     void givenHugeBulksAnnounced_whenNothingFollows_thenNothingIsSetAside() {
         long before = usedBytes();
         long heard = info("total_net_input_bytes");

@@ -13,6 +13,8 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Clients that close their sending side right after their requests.
 class HalfClosedClientsTest {
@@ -27,6 +29,23 @@ class HalfClosedClientsTest {
         for (int i = 0; i < 20; i++) {
             try (var client = new RawConnection(shard.primaryPorts.get(2))) {
                 assertThat(client.send("PING\r\n").rest()).isEqualTo("+PONG\r\n");
+            }
+        }
+    }
+
+    /// The sync keeps the first reply in the node until the input has ended.
+    @ParameterizedTest
+    @ValueSource(strings = {"BLPOP jobs 0", "WAIT 1 0", "CLIENT PAUSE 200 WRITE\r\nLPOP jobs"})
+    void givenAPop_whenTheInputEndsWhileALaterCommandWaits_thenTheJobArrives(String later)
+            throws Exception {
+        try (Node node = TestNodes.ready(dir, "appendonly yes", "appendfsync always")) {
+            for (int i = 0; i < 5; i++) {
+                try (var client = new RawConnection(node.port())) {
+                    assertThat(client.call("RPUSH", "jobs", "job")).isEqualTo(":1");
+
+                    assertThat(client.send("LPOP jobs\r\n" + later + "\r\n").rest())
+                            .startsWith("$3\r\njob\r\n");
+                }
             }
         }
     }
