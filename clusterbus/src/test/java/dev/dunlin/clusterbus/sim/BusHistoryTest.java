@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.within;
 import dev.dunlin.base.cluster.BusHistory;
 import dev.dunlin.base.cluster.BusHistory.Absence;
 import dev.dunlin.base.cluster.BusHistory.Outage;
+import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;
 import java.util.List;
@@ -120,6 +121,25 @@ class BusHistoryTest {
                 .filteredOn(Outage::restart)
                 .isNotEmpty()
                 .allMatch(outage -> outage.sinceMs() == restartMs);
+    }
+
+    @Test
+    void givenAReplicaThatRestartsAlone_whenItLeadsAtTheEnd_thenItReportsTheMissingSlots() {
+        var cluster = start(1);
+        SimNode old = cluster.requireServing(0);
+        SimNode replica = cluster.replicasOf(old).getFirst();
+        cluster.nodes().forEach(cluster::kill);
+        cluster.restart(replica);
+        cluster.runFor(3_000);
+        replica.command(new ClusterCommand.Failover(ClusterCommand.FailoverMode.TAKEOVER));
+        cluster.nodes().stream()
+                .filter(node -> !node.equals(old) && !node.equals(replica))
+                .forEach(cluster::restart);
+        cluster.runFor(10_000);
+
+        assertThat(historyOf(replica).outages())
+                .singleElement()
+                .satisfies(outage -> assertThat(outage.slots()).isGreaterThan(5461));
     }
 
     @Test

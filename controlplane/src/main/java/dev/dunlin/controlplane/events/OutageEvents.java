@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +64,7 @@ final class OutageEvents {
     /// The end of the last outage; null if the log has none.
     private @Nullable Event lastUp;
 
-    /// The time of the last poll if it has found unserved slots.
+    /// When the first answer to the last poll arrived, if that poll has proved that slots were unserved.
     private long unservedMs = Long.MIN_VALUE;
 
     /// A cluster that is being created has no outage.
@@ -106,17 +107,13 @@ final class OutageEvents {
                 end(time, episode.reports(), pollMs).ifPresent(events::add);
             }
         }
-        unservedMs = unserved.isEmpty() ? Long.MIN_VALUE : pollMs;
+        boolean proved = !slotsOf(now, node -> isOnlySilent(now, node)).containsAll(unserved);
+        unservedMs = proved ? firstAnswerMs(now, pollMs) : Long.MIN_VALUE;
         if (unserved.isEmpty()) {
             hasServed = true;
             end(repair(now, others, pollMs), List.of(), pollMs).ifPresent(events::add);
         } else if (isOutage(now, unserved)) {
-            start(
-                            ownerDown(now).orElse(EventTime.polled(pollMs)),
-                            text(unserved.count()),
-                            Map.of("slots", unserved.toString()),
-                            pollMs)
-                    .ifPresent(events::add);
+            begin(now, unserved, pollMs).ifPresent(events::add);
         }
         return events;
     }
@@ -132,14 +129,56 @@ final class OutageEvents {
     }
 
     private boolean isOutage(ClusterSnapshot now, SlotSet unserved) {
-        SlotSet undecided =
-                now.topology().primaries().stream()
-                        .filter(now::isLate)
-                        .map(ClusterNode::slots)
-                        .reduce(SlotSet.EMPTY, SlotSet::union);
+        SlotSet undecided = slotsOf(now, now::isLate);
         boolean hasLostNodes =
                 !now.topology().assigned().isEmpty() && !new Survivors(now).silent().isEmpty();
         return !undecided.containsAll(unserved) && (hasServed || hasLostNodes);
+    }
+
+    private static SlotSet slotsOf(ClusterSnapshot now, Predicate<ClusterNode> owners) {
+        return now.topology().primaries().stream()
+                .filter(owners)
+                .map(ClusterNode::slots)
+                .reduce(SlotSet.EMPTY, SlotSet::union);
+    }
+
+    /// {@return whether a member has missed this poll, but neither the log nor another node has it as down}
+    private boolean isOnlySilent(ClusterSnapshot now, ClusterNode node) {
+        var survivors = new Survivors(now);
+        return !survivors.answers(node)
+                && !survivors.isDown(node)
+                && nodes.down(node.id()).isEmpty();
+    }
+
+    /// A poll may end seconds after the answers that it is made of.
+    private static long firstAnswerMs(ClusterSnapshot now, long pollMs) {
+        return now.topology().nodes().stream()
+                .mapToLong(node -> now.receivedMs(node, pollMs))
+                .reduce(pollMs, Math::min);
+    }
+
+    /// Begins an outage that a poll has found. It dates from the failure of an owner, and the other owners have served until they
+    /// agreed on that failure. So their slots do not count.
+    private Optional<Event> begin(ClusterSnapshot now, SlotSet unserved, long pollMs) {
+        Optional<EventTime> failure = ownerDown(now);
+        SlotSet ofOthers =
+                failure.isEmpty()
+                        ? SlotSet.EMPTY
+                        : slotsOf(
+                                now,
+                                node ->
+                                        nodes.down(node.id()).isEmpty()
+                                                && now.answerOf(node).isPresent()
+                                                && !now.serves(node));
+        SlotSet slots = ofOthers.containsAll(unserved) ? unserved : unserved.minus(ofOthers);
+        return start(
+                failure.orElse(EventTime.polled(pollMs)),
+                text(slots.count())
+                        + (slots.equals(unserved)
+                                ? ""
+                                : "; when the failure was detected, other shards stopped too"),
+                Map.of("slots", slots.toString()),
+                pollMs);
     }
 
     /// {@return the outages that nodes report and the log does not have, oldest first}

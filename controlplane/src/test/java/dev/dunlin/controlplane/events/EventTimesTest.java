@@ -28,6 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The times and the order of events, in one shard of three nodes and in virtual time.
@@ -41,6 +42,8 @@ class EventTimesTest {
         final List<Absence> absences = new ArrayList<>();
         final List<Outage> outages = new ArrayList<>();
         final Map<String, String> fields = new HashMap<>();
+        SlotSet slots = SlotSet.EMPTY;
+        String state = "ok";
         long startMs;
         long promotedMs = NEVER;
         @Nullable Reason silence;
@@ -85,7 +88,8 @@ class EventTimesTest {
         var nodes = new ArrayList<ClusterNode>();
         var reports = new HashMap<HostPort, Report>();
         for (Member member : List.of(a, b, c)) {
-            int role = member == owner ? NodeFlags.PRIMARY : NodeFlags.REPLICA;
+            SlotSet slots = member == owner ? SlotSet.ALL.minus(c.slots) : member.slots;
+            int role = !slots.isEmpty() ? NodeFlags.PRIMARY : NodeFlags.REPLICA;
             var node =
                     new ClusterNode(
                             member.id,
@@ -93,10 +97,10 @@ class EventTimesTest {
                             null,
                             2,
                             NodeFlags.of(NodeFlags.MYSELF | role),
-                            member == owner ? null : owner.id,
+                            slots.isEmpty() ? owner.id : null,
                             1,
                             true,
-                            member == owner ? SlotSet.ALL : SlotSet.EMPTY,
+                            slots,
                             List.of());
             nodes.add(node);
             reports.put(
@@ -107,7 +111,7 @@ class EventTimesTest {
                             : new Report.Answered(
                                     List.of(node),
                                     info(member, atMs),
-                                    Map.of("cluster_state", "ok"),
+                                    Map.of("cluster_state", member.state),
                                     Map.of(),
                                     List.of(),
                                     EPOCH_MS + atMs + skewMs));
@@ -332,5 +336,37 @@ class EventTimesTest {
         poll(16_000);
 
         assertThat(story()).hasSize(4).endsWith("~11700 CLUSTER_UP cluster");
+    }
+
+    @Test
+    void
+            givenAFailedPrimary_whenAPollFindsTheOthersStoppedToo_thenOnlyItsSlotsDateFromItsFailure() {
+        c.slots = SlotSet.of(0);
+        a.silence = Reason.TIMEOUT;
+        c.absences.add(new Absence(1, a.id, 2_000, 7_000, NEVER));
+        c.state = "fail";
+        poll(7_100);
+
+        Event down = log.latest(event -> event.kind() == Event.Kind.CLUSTER_DOWN, 1).getFirst();
+        assertThat(down.unixMs()).isEqualTo(EPOCH_MS + 2_000);
+        assertThat(down.text())
+                .isEqualTo(
+                        "does not serve 16383 of 16384 slots; when the failure was detected, other shards stopped too");
+        assertThat(down.details()).containsEntry("slots", "1-16383");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LATE", "TIMEOUT"})
+    void givenAnOutageThatHasEnded_whenAnOwnerMissesTheFirstPoll_thenItKeepsTheNodesTime(
+            Reason silence) {
+        c.slots = SlotSet.of(0);
+        c.outages.add(new Outage(1, c.id, 1, false, 22_500, 24_500));
+        a.silence = silence;
+        startAndPoll(40_000);
+        a.silence = null;
+        poll(70_000);
+
+        assertThat(story())
+                .containsExactly("22500 CLUSTER_DOWN cluster", "24500 CLUSTER_UP cluster");
     }
 }

@@ -3,6 +3,7 @@ package dev.dunlin.clusterbus.engine.liveness;
 
 import dev.dunlin.base.cluster.BusHistory;
 import dev.dunlin.base.cluster.BusHistory.Outage;
+import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.clusterbus.engine.liveness.Absences.Owner;
 import dev.dunlin.clusterbus.engine.state.ClusterState;
 import dev.dunlin.clusterbus.engine.state.Core;
@@ -33,7 +34,7 @@ final class Outages {
         this.state = state;
         this.numbers = numbers;
         if (core.myself().leadsSlots()) {
-            ongoing = ofMyself(true);
+            ongoing = ofMyself(true, core.myself().slotCount());
         }
     }
 
@@ -84,15 +85,21 @@ final class Outages {
                                 false,
                                 first.sinceMs(),
                                 BusHistory.NEVER))
-                .orElseGet(() -> ofMyself(false));
+                .orElseGet(() -> ofMyself(false, slotsOutOfService()));
     }
 
-    private Outage ofMyself(boolean restart) {
-        Node myself = core.myself();
+    /// An owner that has not answered since this node started has no absence, but it can fail. If none has, this node is the one that stops.
+    private int slotsOutOfService() {
+        int missing = Slot.COUNT - state.health().slotsOk();
+        Node primary = core.myself().primary;
+        return missing > 0 ? missing : (primary == null ? core.myself() : primary).slotCount();
+    }
+
+    private Outage ofMyself(boolean restart, int slots) {
         return new Outage(
                 numbers.getAsLong(),
-                myself.id(),
-                myself.slotCount(),
+                core.myself().id(),
+                slots,
                 restart,
                 core.nowMs,
                 BusHistory.NEVER);
