@@ -158,12 +158,14 @@ final class EventsCommand implements Callable<Integer> {
         }
     }
 
-    /// {@return the highest number that has been printed}
+    /// {@return the number after which events are new} A control plane of 1.3.0 does not report it.
     private long printNext(Connection connection, ListEventsRequest request) {
-        List<Event> events =
-                inOrder(connection.call(c -> c.events().list(request)).getEventsList());
+        ListEventsResponse response = connection.call(c -> c.events().list(request));
+        List<Event> events = inOrder(response.getEventsList());
         events.forEach(event -> session.printNext(common.output, line(event), document(event)));
-        return events.stream().mapToLong(Event::getNumber).reduce(request.getAfter(), Math::max);
+        return events.stream()
+                .mapToLong(Event::getNumber)
+                .reduce(Math.max(request.getAfter(), response.getLastNumber()), Math::max);
     }
 
     private static String line(Event event) {

@@ -41,7 +41,7 @@ public final class EventLog {
         notifyAll();
     }
 
-    /// {@return the latest `limit` events that match, oldest first} Stalls get more than half of the places only if no others need them.
+    /// {@return the `limit` matching events that were recorded last, oldest first} Stalls get more than half of the places only if no others need them.
     public synchronized List<Event> latest(Predicate<Event> wanted, int limit) {
         List<Event> others = rare.newestFirst().filter(wanted).limit(limit).toList();
         int stallsMax = Math.max(limit / 2, limit - others.size());
@@ -50,6 +50,16 @@ public final class EventLog {
                 .limit(limit)
                 .toList()
                 .reversed();
+    }
+
+    /// {@return the `limit` matching events that happened last, in the order of recording} An event may be recorded long after its time.
+    public synchronized List<Event> latestByTime(Predicate<Event> wanted, int limit) {
+        return Stream.concat(rare.newestFirst(), stalls.newestFirst())
+                .filter(wanted)
+                .sorted(Comparator.comparingLong(Event::unixMs).thenComparing(BY_NUMBER).reversed())
+                .limit(limit)
+                .sorted(BY_NUMBER)
+                .toList();
     }
 
     /// Waits until there are events with a number above `after`, or `millis` have passed. {@return these, oldest first}

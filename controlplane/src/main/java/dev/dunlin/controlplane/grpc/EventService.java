@@ -48,9 +48,15 @@ public final class EventService extends EventServiceGrpc.EventServiceImplBase {
                 () -> {
                     Predicate<Event> wanted = wanted(request);
                     poll.run();
+                    long last = log.lastNumber();
                     return ListEventsResponse.newBuilder()
+                            .setLastNumber(last)
                             .addAllEvents(
-                                    log.latest(wanted, limit(request)).stream()
+                                    log
+                                            .latestByTime(
+                                                    wanted.and(event -> event.number() <= last),
+                                                    limit(request))
+                                            .stream()
                                             .map(EventService::message)
                                             .toList())
                             .putAllStallsUnavailable(stallsUnavailable())

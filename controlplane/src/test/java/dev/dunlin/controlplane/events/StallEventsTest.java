@@ -215,4 +215,18 @@ class StallEventsTest {
         assertThat(reopened.latest(event -> event.kind() == Event.Kind.STALL, 1000)).hasSize(20);
         assertThat(reopened.await(100, 0)).extracting(Event::number).containsExactly(101L, 102L);
     }
+
+    @Test
+    void givenEventsThatWereRecordedLate_whenListedByTime_thenThePeriodHasNoGap() throws Exception {
+        var mixed = new EventLog(temp, 10);
+        mixed.add(new Event(50, Event.Kind.FAILOVER, "a:1", "took over", Map.of()));
+        mixed.add(new Event(10, Event.Kind.NODE_RESTARTED, "b:1", "restarted", Map.of()));
+        for (long timeMs : List.of(60L, 70L, 80L, 20L)) {
+            mixed.add(new Event(timeMs, Event.Kind.STALL, "a:1", "stalled", Map.of()));
+        }
+
+        assertThat(mixed.latestByTime(_ -> true, 4))
+                .extracting(Event::unixMs)
+                .containsExactly(50L, 60L, 70L, 80L);
+    }
 }
