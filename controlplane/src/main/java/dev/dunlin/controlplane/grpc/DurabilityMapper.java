@@ -60,7 +60,7 @@ final class DurabilityMapper {
                 .addAllKeeperIds(newest.keepers().stream().map(NodeId::value).toList())
                 .setComplete(shard.missing().isEmpty())
                 .setWaitsFor(
-                        shard.waitsFor(snapshot.topology())
+                        shard.waitsFor(snapshot)
                                 + (shard.isStopped()
                                                 && !new Survivors(snapshot).knowsInSyncSet(shard)
                                         ? ". Most keepers are down, so the in-sync set that is shown may be out of date"

@@ -139,8 +139,8 @@ final class DurabilityChecks {
                 Check.SHARD_STOPPED,
                 Severity.ERROR,
                 "shard of " + shard.primary().name(),
-                "it accepts no writes and waits for " + shard.waitsFor(snapshot.topology()),
-                remedy);
+                "it accepts no writes and waits for " + shard.waitsFor(snapshot),
+                remedies.forScript(shard.primary()).orElse(remedy));
     }
 
     private static Finding incomplete(

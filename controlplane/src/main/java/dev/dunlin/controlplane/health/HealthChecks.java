@@ -313,7 +313,9 @@ public final class HealthChecks {
         }
         var silence = snapshot.silence(node.address());
         if (silence.isPresent()) {
-            return silence.get().text();
+            return silence.get().killCommand().isPresent()
+                    ? "it is running, but is busy with a script and answers BUSY"
+                    : silence.get().text();
         }
         if (node.address() == null || node.flags().hasNoAddress()) {
             return "its address is not known (noaddr); another node may have taken "

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.LocalNode;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.Survivors;
 import java.util.List;
 import java.util.Optional;
@@ -47,9 +49,10 @@ final class OutageRemedies {
 
     /// {@return how to get a node back, or to go on without it} `remove-node` refuses a node that is down and has slots.
     Remedy forNode(ClusterNode node) {
-        Optional<Remedy> ofLinks = LinkChecks.remedy(survivors.snapshot(), node);
-        if (ofLinks.isPresent()) {
-            return ofLinks.get();
+        Optional<Remedy> ofRunning =
+                forScript(node).or(() -> LinkChecks.remedy(survivors.snapshot(), node));
+        if (ofRunning.isPresent()) {
+            return ofRunning.get();
         }
         Optional<HostPort> empty = survivors.snapshot().emptyNodeAt(node);
         if (empty.isPresent()) {
@@ -68,7 +71,16 @@ final class OutageRemedies {
                                             + " such as its reinstalled server"));
         }
         if (isLocal(survivors.snapshot(), node) && !survivors.isDeclaredLost(node)) {
-            return Remedy.clusterctl("up").noting("this starts the local nodes that are down");
+            return survivors
+                            .snapshot()
+                            .silence(node.address())
+                            .filter(NodeException::isHung)
+                            .isPresent()
+                    ? Remedy.WATCH.noting(
+                            Advice.of(
+                                    "its process is frozen or runs a long command; wait, continue it with SIGCONT, or kill it and then run ",
+                                    Advice.clusterctl("up")))
+                    : Remedy.clusterctl("up").noting("this starts the local nodes that are down");
         }
         if (node.slots().isEmpty()) {
             return recoverOr(
@@ -80,6 +92,26 @@ final class OutageRemedies {
                         ? recoverNoting(
                                 "start it again, or wait until a replica takes over; recover only if it is gone for good and none does")
                         : Remedy.WATCH.noting("the other nodes do not report it as down yet"));
+    }
+
+    /// {@return how to end the script that keeps a node from answering; empty if none does}
+    ///
+    /// `clusterctl call` would end the scripts of all nodes.
+    Optional<Remedy> forScript(ClusterNode node) {
+        return survivors
+                .snapshot()
+                .silence(node.address())
+                .flatMap(failure ->
+                        failure.killCommand()
+                                .map(kill ->
+                                        Remedy.of(
+                                                        "redis-cli -h",
+                                                        failure.node().host(),
+                                                        "-p",
+                                                        failure.node().port())
+                                                .with(kill.split(" ", -1))
+                                                .noting(
+                                                        "this ends the script, unless it has written; in that case, wait until it ends or a replica takes over")));
     }
 
     /// Without an address, `add-node` starts a node of the local cluster.

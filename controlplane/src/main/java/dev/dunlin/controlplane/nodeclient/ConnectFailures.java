@@ -14,6 +14,8 @@ import javax.net.ssl.SSLException;
 
 /// Tells why a connection to a node did not come about, and which option may help.
 final class ConnectFailures {
+    static final String HUNG = "it accepts connections, but does not answer";
+
     private static final String CAUSE_LOST = "RedisHandshakeHandler not registered";
     private static final int TRIES_MAX = 3;
 
@@ -41,6 +43,9 @@ final class ConnectFailures {
                     Reason.UNREACHABLE,
                     "this is not a node: the answer is not in the Redis protocol",
                     "check the port; a control plane is named with --server, not with --seed");
+        }
+        if (has(error, RedisCommandTimeoutException.class)) {
+            return new NodeException(node, Reason.UNREACHABLE, HUNG, advice(error, tls));
         }
         var replied = NodeException.replied(node, text);
         return replied.reason() == Reason.DENIED

@@ -7,6 +7,7 @@ import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.HostPort;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// A node did not do what it was asked. Either it was not reached, or it answered with an error.
@@ -82,6 +83,9 @@ public final class NodeException extends Exception {
             Pattern.compile(
                     "SYNCSLOTS|syntax error|of its own kind|AUTH|NOPERM|manually"
                             + "|Too many keys|Timed out (before|while)");
+
+    private static final Pattern BUSY =
+            Pattern.compile("BUSY .* only call ((?:SCRIPT|FUNCTION) KILL)");
 
     /// How the name of a key begins at the end of a text.
     private static final String KEY = " (key '";
@@ -252,6 +256,25 @@ public final class NodeException extends Exception {
     /// nodes and control plane at different times}
     public boolean isTransient() {
         return reason.isTransient() || isWrongPassword();
+    }
+
+    /// {@return the command that ends the script with which the node is busy; empty if that is not the failure}
+    public Optional<String> killCommand() {
+        return BUSY.matcher(text()).results().map(found -> found.group(1)).findFirst();
+    }
+
+    /// {@return whether a connection to the node was open, but no answer came}
+    public boolean isHung() {
+        return reason == Reason.TIMEOUT
+                || reason == Reason.LATE
+                || text().contains(ConnectFailures.HUNG);
+    }
+
+    /// {@return the message, or the same words for every node if the user lacks a right}
+    ///
+    /// @param right what the command needs, as in an ACL rule without the plus
+    public String textOrMissingRight(String right) {
+        return text().contains("NOPERM") ? "the nodes' user lacks +" + right : text();
     }
 
     boolean isWrongPassword() {

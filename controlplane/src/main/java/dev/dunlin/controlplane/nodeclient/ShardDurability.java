@@ -106,6 +106,15 @@ public record ShardDurability(
                 : List.of();
     }
 
+    /// {@return the same as [#waitsFor(Topology)], but it also knows why a primary does not answer}
+    public String waitsFor(ClusterSnapshot snapshot) {
+        boolean busy =
+                snapshot.silence(primary.address()).flatMap(NodeException::killCommand).isPresent();
+        return isStopped() && busy
+                ? "the end of a script on " + primary.name()
+                : waitsFor(snapshot.topology());
+    }
+
     /// {@return what a stopped shard waits for; empty text when it is not stopped}
     public String waitsFor(Topology topology) {
         if (!isStopped()) {

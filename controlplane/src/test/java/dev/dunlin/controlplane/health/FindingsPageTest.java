@@ -254,8 +254,8 @@ class FindingsPageTest {
                     "Nodes report `cluster_state:fail`, and serve no clients.",
                     "This is a symptom, so act on the first finding. The [runbooks](../runbooks/README.md) lead from there.");
             case NODE_UNREACHABLE -> row("ERROR for a primary with slots; else WARN",
-                    "A node of the cluster does not answer, or another node answers at its address.",
-                    "Start it, or replace it; see [A node is lost](../runbooks/node-lost.md).");
+                    "A node of the cluster does not answer, is busy with a script, or another node answers at its address.",
+                    "End a script with SCRIPT KILL, and continue or kill a frozen process. Otherwise start the node, or replace it; see [A node is lost](../runbooks/node-lost.md).");
             case NODE_FAILED -> row("ERROR if failed; WARN if suspected",
                     "A node answers `check`, but other nodes consider it down.",
                     "Look at the network between the nodes, and at `BUS_LINK_REFUSED`.");

@@ -3,11 +3,15 @@ package dev.dunlin.controlplane.nodeclient;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.cluster.HostPort;
+import io.lettuce.core.RedisCommandTimeoutException;
 import io.lettuce.core.RedisConnectionException;
+import java.net.ConnectException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 
 class ConnectFailuresTest {
@@ -37,5 +41,19 @@ class ConnectFailuresTest {
                                         "Unable to connect",
                                         new IllegalStateException(failures.remove()))));
         return ConnectFailures.rootText(result.exceptionNow());
+    }
+
+    @Test
+    void givenAHandshakeWithoutAnAnswer_whenExplained_thenTheNodeIsHung() {
+        var node = new HostPort("127.0.0.1", 1);
+        var silence = new RedisCommandTimeoutException("Connection initialization timed out");
+
+        assertThat(ConnectFailures.explain(node, new ExecutionException(silence), false).isHung())
+                .isTrue();
+        assertThat(
+                        ConnectFailures.explain(
+                                        node, new ConnectException("Connection refused"), false)
+                                .isHung())
+                .isFalse();
     }
 }

@@ -9,6 +9,7 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.health.HealthChecks;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What `check` finds, and that its advice does no harm.
 class AdviceTest {
@@ -248,5 +250,47 @@ class AdviceTest {
                     new ClusterSnapshot.Report.Answered(view, answer.info(), answer.clusterInfo()));
             return new ClusterSnapshot(snapshot.topology(), reports);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SCRIPT KILL", "FUNCTION KILL"})
+    void givenAPrimaryThatIsBusyWithAScript_whenChecked_thenTheScriptIsToBeKilled(String kill)
+            throws Exception {
+        var cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
+        var primary = cluster.at(WorkflowFaultTest.at(7002));
+        cluster.runDunlin();
+        primary.record().wanted = new Durability(true, 1);
+        cluster.gossip();
+        cluster.gossip();
+        primary.busy =
+                "BUSY Redis is busy running a script. You can only call "
+                        + kill
+                        + " or SHUTDOWN NOSAVE.";
+
+        for (var wanted : List.of(Finding.Check.NODE_UNREACHABLE, Finding.Check.SHARD_STOPPED)) {
+            assertThat(check(cluster, wanted))
+                    .singleElement()
+                    .satisfies(finding -> {
+                        assertThat(finding.evidence())
+                                .contains("a script")
+                                .doesNotContain("election");
+                        assertThat(finding.remedy().line())
+                                .isEqualTo("redis-cli -h 127.0.0.1 -p 7002 " + kill);
+                    });
+        }
+    }
+
+    @Test
+    void givenAFrozenLocalNode_whenChecked_thenStartingItIsNotTheAdvice() throws Exception {
+        var cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
+        cluster.at(WorkflowFaultTest.at(7004)).up = false;
+        cluster.at(WorkflowFaultTest.at(7004)).timesOut = true;
+
+        assertThat(check(cluster, Finding.Check.NODE_UNREACHABLE))
+                .singleElement()
+                .satisfies(finding -> {
+                    assertThat(finding.remedy().line()).isEqualTo("clusterctl status --watch");
+                    assertThat(finding.remedy().note()).contains("frozen");
+                });
     }
 }

@@ -104,6 +104,9 @@ public final class FakeCluster {
         /// Whether calls time out while it is not up, instead of being refused.
         boolean timesOut;
 
+        /// Its error reply to every call, as during a long script.
+        @Nullable String busy;
+
         public SlotSet slots = SlotSet.EMPTY;
         Data data = new Data();
 

@@ -73,6 +73,9 @@ public final class FakeNodeClient implements NodeClient {
     /// Happens once, after the next MIGRATE.
     Runnable afterMigrate = () -> {};
 
+    /// Happens when an atomic migration has begun.
+    Runnable afterMigrateSlots = () -> {};
+
     /// A client whose calls all succeed.
     public FakeNodeClient(FakeCluster cluster) {
         this(cluster, 1, Fault.NONE, 0);
@@ -143,6 +146,9 @@ public final class FakeNodeClient implements NodeClient {
         }
         if (now && fault == Fault.FAIL_OVER && node != null && node.isPrimary()) {
             cluster.failOver(node);
+        }
+        if (node != null && node.busy != null) {
+            throw error(node, node.busy);
         }
         if (node != null && !node.up && node.timesOut) {
             throw new NodeException(address, Reason.TIMEOUT, "no answer in 5000 ms");
@@ -463,6 +469,7 @@ public final class FakeNodeClient implements NodeClient {
                     node.slotMigrations.addFirst(
                             new MigrationStatus(slots, target, MigrationStatus.State.RUNNING, ""));
                 });
+        afterMigrateSlots.run();
     }
 
     private static boolean isMoving(FakeCluster.Node node) {
