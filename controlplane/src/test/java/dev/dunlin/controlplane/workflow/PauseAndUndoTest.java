@@ -189,4 +189,25 @@ class PauseAndUndoTest {
         assertThat(movedTo(7004)).isEqualTo(SlotSet.of(new SlotRange(100, 102)));
         assertThat(cluster.verify()).isEmpty();
     }
+
+    @Test
+    void givenAMigrationThatCanNoLongerBeCancelled_whenTheWorkflowIs_thenItsSlotsAndKeysCount()
+            throws Exception {
+        cluster.migratesAtomically = true;
+        cluster.hasClient = false;
+        try (var harness = new Harness(temp, cluster, client)) {
+            client.afterMigrateSlots =
+                    () ->
+                            assertThatCode(() -> harness.runner.cancel(FIRST))
+                                    .doesNotThrowAnyException();
+
+            Workflow.Status status = harness.await(move(harness, 7002, MOVED));
+
+            assertThat(status.state()).isEqualTo(Workflow.State.CANCELLED);
+            assertThat(status.progress().slotsDone()).isPositive().isEqualTo(movedTo(7002).count());
+            assertThat(status.progress().keysDone())
+                    .isPositive()
+                    .isEqualTo(client.countKeys(WorkflowFaultTest.at(7002), movedTo(7002)));
+        }
+    }
 }

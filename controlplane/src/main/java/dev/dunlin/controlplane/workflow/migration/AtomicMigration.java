@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.migration;
 
+import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
@@ -16,6 +17,7 @@ import dev.dunlin.controlplane.workflow.plan.Step;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +39,9 @@ final class AtomicMigration {
 
     private static final long POLL_MS_MIN = 2;
     private static final long POLL_MS_MAX = 200;
+
+    /// Five seconds. A handover in a stopped shard must not keep a cancelled workflow from ending.
+    private static final int HANDOVER_POLLS_MAX = 25;
 
     private final StepContext context;
     private final MigrationRateLimit rateLimit;
@@ -115,16 +120,39 @@ final class AtomicMigration {
     /// Waits for migrations that a control plane started before it died.
     private void awaitEarlier(SlotSet slots)
             throws NodeException, Failure.StepCancelled, InterruptedException {
-        while (context.client().slotMigrations(source).stream()
-                .anyMatch(earlier ->
-                        earlier.state() == MigrationStatus.State.RUNNING
-                                && earlier.slots().intersects(slots))) {
+        while (isMigrating(context, source, slots)) {
             context.meter().stalled("an earlier migration of these slots is still running");
             context.pause(Duration.ofMillis(POLL_MS_MAX));
             if (context.isCancelled()) {
                 context.client().cancelSlotMigrations(source);
             }
             context.stopIfCancelled();
+        }
+    }
+
+    private static boolean isMigrating(StepContext context, HostPort source, SlotSet slots)
+            throws NodeException {
+        return context.client().slotMigrations(source).stream()
+                .anyMatch(each ->
+                        each.state() == MigrationStatus.State.RUNNING
+                                && each.slots().intersects(slots));
+    }
+
+    /// Waits briefly for a migration that was too far along to be cancelled, because its slots still change their owner.
+    static void awaitHandover(StepContext context, Step.MigrateSlots step)
+            throws NodeException, InterruptedException {
+        HostPort source =
+                step.source()
+                        .leader(context.snapshot().topology())
+                        .map(ClusterNode::address)
+                        .orElse(null);
+        for (int polls = 0;
+                source != null
+                        && polls < HANDOVER_POLLS_MAX
+                        && isMigrating(context, source, step.slots());
+                polls++) {
+            // The context's own pause ends at once after a cancel.
+            context.pacer().pause(Duration.ofMillis(POLL_MS_MAX), new CountDownLatch(1));
         }
     }
 

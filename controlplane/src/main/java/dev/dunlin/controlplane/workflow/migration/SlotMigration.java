@@ -36,9 +36,13 @@ public final class SlotMigration {
         this.ends = new MigrationEnds(context, step, rateLimit);
     }
 
-    /// Counts what an earlier run of this step has moved since it last saved its progress. It changes nothing on the nodes.
-    public static void recount(StepContext context, Step.MigrateSlots step) {
+    /// Counts the slots and keys of this step that have arrived uncounted, as after a crash, an error or a cancel. It changes nothing on the nodes.
+    public static void recount(StepContext context, Step.MigrateSlots step)
+            throws InterruptedException {
         try {
+            if (context.isCancelled()) {
+                AtomicMigration.awaitHandover(context, step);
+            }
             ClusterNode target = step.target().leader(context.snapshot().topology()).orElse(null);
             if (target == null || target.address() == null) {
                 return;
@@ -59,6 +63,15 @@ public final class SlotMigration {
     }
 
     public void run() throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
+        try {
+            migrate();
+        } catch (Failure.StepCancelled e) {
+            recount(context, step);
+            throw e;
+        }
+    }
+
+    private void migrate() throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
         Sorted slots = sort();
         context.meter().slotsFound(slots.done.count());
         SlotSet pending = slots.pending();
@@ -132,6 +145,7 @@ public final class SlotMigration {
             }
             // More may have arrived than is known, and either end may have changed.
             slots = sort();
+            recount(context, step);
             context.meter().slotsFound(slots.done.count());
         }
         return slots;
@@ -158,6 +172,7 @@ public final class SlotMigration {
                 boolean waited = AtomicMigration.awaitFinalOwners(context, step);
                 SlotSet before = slots.done;
                 slots = sort();
+                recount(context, step);
                 context.meter().slotsFound(slots.done.count());
                 if (!slots.done.minus(before).isEmpty()) {
                     failures.progressed();
