@@ -48,7 +48,13 @@ function replies() {
       {
         timeMs: `${now}`,
         status: { healthy: true, slotsOk: 16384, nodes: list(4, node), findings: [], running: [] },
-        samples: list(60, (n) => ({ ...metrics, timeMs: `${now - (60 - n) * 4000}`, unknownShards: 0, shards })),
+        samples: list(60, (n) => ({
+          ...metrics,
+          timeMs: `${now - (60 - n) * 4000}`,
+          unknownShards: 0,
+          shards,
+          latencyUnavailable: 'a reason',
+        })),
       },
     ],
     'ConsoleService/GetRecentLoad': { shards: [], slots: [], commandsPerSecond: [], memoryBytes: [] },
@@ -102,6 +108,7 @@ export async function stalls(tab, filesUrl) {
     await page.goto(server.url);
     await latency.getByText(/^Longest stall: at .*node-0.invalid:6379 waited 900 ms for replica node-1/).waitFor();
     await latency.getByText(unavailable).waitFor();
+    await latency.getByText('Latency is unavailable: a reason.').waitFor();
     assert.equal(await latency.locator('.stall').count(), 2);
     assert.equal(await page.locator('.chart .stall, .chart .mark').count(), 2, 'the other charts have no stalls');
     assert.match((await latency.locator('.stall').last().textContent()) ?? '', /node-0.* waited 900 ms.*\n.*node-1.* was frozen/);

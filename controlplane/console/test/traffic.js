@@ -51,11 +51,15 @@ export async function traffic(tab, cluster) {
   await override(tab, 'ConsoleService/ListSlowCommands', { commands });
   await override(tab, 'LoadService/Get', {
     users: { busiest: [], omitted: 0, unavailable: ['the load by user is unavailable: a reason'] },
+    keys: [],
+    shards: [1, 2].map(() => ({ problem: 'no hot keys: another reason' })),
   });
   await tab.go('Overview');
   await tab.go('Traffic');
   await tab.see('The load by user is unavailable: a reason');
   assert.doesNotMatch(await card(tab, 'Users').innerText(), /No user was active/);
+  await tab.see('The hot keys are unknown');
+  assert.doesNotMatch(await card(tab, 'Hot keys').innerText(), /No key was used|another reason.*another reason/s);
   await tab.see('FCALL');
   assert.deepEqual(await card(tab, 'Slow commands').locator('td code').allInnerTexts(), ['FCALL']);
   assert.deepEqual(tab.errors, []);

@@ -140,6 +140,9 @@ export function metrics() {
             known && muted(`${figure(metric, partial)} in ${known}`),
             h('p.figure', {}, h('strong', {}, figure(metric, latest)), muted(metric.note)),
             chart({ ...metric, series, events: others, stalls: metric.showsStalls ? stalls : [], startMs, endMs }),
+            metric.title === 'Latency' &&
+              last?.latencyUnavailable &&
+              h('p.stall-note', {}, `Latency is unavailable: ${last.latencyUnavailable}.`),
             metric.showsStalls && [longestStall(stalls), unavailableStalls(nodes)],
           );
         }),

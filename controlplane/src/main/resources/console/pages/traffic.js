@@ -70,26 +70,29 @@ function keyOfSlot(keys, slot) {
 }
 
 /** @param {Measurement} measurement @param {string | null} hotSlot */
-const hotKeys = ({ keys, shards, slots }, hotSlot) => [
-  shards
-    .filter((shard) => shard.problem)
-    .slice(0, 3)
-    .map((shard) => notice('warn', shard.problem)),
-  hotSlot !== null && /^\d{1,5}$/.test(hotSlot) && keyOfSlot(keys, Number(hotSlot)),
-  keys.length === 0
-    ? empty('No key was used during the measurement.')
-    : table(
-        ['Key', 'Slot', 'Primary', '#Commands in its slot', '#CPU', '#Network'],
-        keys.map((key) => [
-          code(printable(key.key)),
-          slotLink(key.slot),
-          key.primaryAddress,
-          orUnknown(slots.find(({ slot }) => slot === key.slot)?.usage, (usage) => `${whole(usage.commands)}/s`),
-          key.cpu === undefined ? '–' : percent(key.cpu),
-          key.bytes === undefined ? '–' : `${bytes(key.bytes)}/s`,
-        ]),
-      ),
-];
+function hotKeys({ keys, shards, slots }, hotSlot) {
+  const problems = [...new Set(shards.map((shard) => shard.problem).filter(Boolean))];
+  const warnings = problems.slice(0, 3).map((problem) => notice('warn', problem));
+  if (keys.length === 0 && problems.length > 0)
+    return [warnings, empty('The hot keys are unknown, because the measurement is incomplete.')];
+  return [
+    warnings,
+    hotSlot !== null && /^\d{1,5}$/.test(hotSlot) && keyOfSlot(keys, Number(hotSlot)),
+    keys.length === 0
+      ? empty('No key was used during the measurement.')
+      : table(
+          ['Key', 'Slot', 'Primary', '#Commands in its slot', '#CPU', '#Network'],
+          keys.map((key) => [
+            code(printable(key.key)),
+            slotLink(key.slot),
+            key.primaryAddress,
+            orUnknown(slots.find(({ slot }) => slot === key.slot)?.usage, (usage) => `${whole(usage.commands)}/s`),
+            key.cpu === undefined ? '–' : percent(key.cpu),
+            key.bytes === undefined ? '–' : `${bytes(key.bytes)}/s`,
+          ]),
+        ),
+  ];
+}
 
 /** The users and the hot keys, which one measurement finds. @param {string | null} hotSlot the slot whose key the reader looks for */
 function measuredLoad(hotSlot) {

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
         name = "top",
         description = {
             "Show the busiest users, shards, slots and keys.",
-            "On a terminal it refreshes until Ctrl-C. Only primaries are measured."
+            "On a terminal it refreshes until Ctrl-C. Replicas count only for the users."
         },
         footer = {
             "",

@@ -97,7 +97,12 @@ final class ConsoleFeed {
                                         snapshot.answered(node).orElseThrow().info(), durations)));
         var counted = meter.advance(counters);
         if (sampledNs.isPresent()) {
-            history.add(new MetricSamples(snapshot, status, counted, elapsedNs / 1e9).at(unixMs));
+            MetricSample sample =
+                    new MetricSamples(snapshot, status, counted, elapsedNs / 1e9).at(unixMs);
+            history.add(
+                    sample.toBuilder()
+                            .setLatencyUnavailable(latency.refusal(counters.keySet()))
+                            .build());
         }
         sampledNs = OptionalLong.of(nowNs);
     }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// Reads how long the commands of a node took, with `LATENCY HISTOGRAM`.
 ///
@@ -20,8 +21,10 @@ public final class LatencyReader {
     /// Each refusal is an entry in the node's `ACL LOG`, so the question is not repeated soon.
     private static final long RETRY_NS = TimeUnit.MINUTES.toNanos(10);
 
+    private record Refusal(long atNs, String reason) {}
+
     private final NodeClient client;
-    private final Map<HostPort, Long> refusedAtNs = new ConcurrentHashMap<>();
+    private final Map<HostPort, Refusal> refusals = new ConcurrentHashMap<>();
 
     public LatencyReader(NodeClient client) {
         this.client = client;
@@ -29,19 +32,30 @@ public final class LatencyReader {
 
     /// {@return the [TrafficMeter.Counters#durations] of each node; empty for a node that does not say}
     public Map<HostPort, Map<Long, Long>> read(Round round, Collection<HostPort> nodes) {
-        refusedAtNs.values().removeIf(atNs -> System.nanoTime() - atNs > RETRY_NS);
+        refusals.values().removeIf(refusal -> System.nanoTime() - refusal.atNs() > RETRY_NS);
         return round.ask(nodes, this::read);
+    }
+
+    /// {@return why one of these nodes has refused to say; empty if none has}
+    public String refusal(Collection<HostPort> nodes) {
+        return nodes.stream()
+                .flatMap(node -> Stream.ofNullable(refusals.get(node)))
+                .map(Refusal::reason)
+                .findFirst()
+                .orElse("");
     }
 
     private Map<Long, Long> read(HostPort node) {
         try {
-            return refusedAtNs.containsKey(node)
+            return refusals.containsKey(node)
                     ? Map.of()
                     : durations(client.ask(node, "LATENCY", "HISTOGRAM"));
         } catch (NodeException e) {
             // The chart has a gap, and the health checks report a node that does not answer.
             if (!e.isTransient()) {
-                refusedAtNs.put(node, System.nanoTime());
+                refusals.put(
+                        node,
+                        new Refusal(System.nanoTime(), e.textOrMissingRight("latency|histogram")));
             }
             return Map.of();
         }

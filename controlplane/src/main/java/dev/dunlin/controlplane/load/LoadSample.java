@@ -5,8 +5,8 @@ import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.Slot;
-import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.load.ShardUsage.HotKey;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.Reply;
@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Measures the load of every primary: it reads their counters when it is created, and again at [#end].
+/// Measures the load of every primary, and the users of every node: it reads their counters when it is created, and again at [#end].
 ///
 /// Thread: the caller's; it asks the nodes and blocks.
 public final class LoadSample {
@@ -51,40 +51,64 @@ public final class LoadSample {
     private final LongSupplier clockNs;
     private final int keysMax;
     private final Map<HostPort, ClusterNode> primaries = new LinkedHashMap<>();
+
+    /// For each primary and each replica that answers, the address of the primary.
+    private final Map<HostPort, HostPort> primaryOf = new TreeMap<>();
+
     private final Map<HostPort, Boolean> sessions;
     private final Map<HostPort, Reading> first;
     private final Map<HostPort, UserReading> firstUsers;
 
     /// @param keysMax how many hot keys each primary is to find; 0 for none
     public LoadSample(
-            NodeClient client, Round round, LongSupplier clockNs, Topology topology, int keysMax) {
+            NodeClient client,
+            Round round,
+            LongSupplier clockNs,
+            ClusterSnapshot snapshot,
+            int keysMax) {
         this.client = client;
         this.round = round;
         this.clockNs = clockNs;
         this.keysMax = keysMax;
-        for (ClusterNode primary : topology.primaries()) {
+        for (ClusterNode primary : snapshot.topology().primaries()) {
             if (primary.address() != null && (primary.isUsable() || !primary.slots().isEmpty())) {
                 primaries.put(primary.address(), primary);
+                primaryOf.put(primary.address(), primary.address());
+                for (HostPort replica :
+                        snapshot.answering(node -> primary.id().equals(node.primary()))) {
+                    primaryOf.put(replica, primary.address());
+                }
             }
         }
         first = round.ask(primaries.keySet(), node -> read(node, false));
         sessions = keysMax == 0 ? Map.of() : round.ask(primaries.keySet(), this::startSession);
         // Last here and first at the end, so that our own user is not charged for the other
         // readings.
-        firstUsers = round.ask(primaries.keySet(), this::readUsers);
+        firstUsers = round.ask(primaryOf.keySet(), this::readUsers);
     }
 
     /// {@return the load of each primary since the start, in the order of their slots}
     public List<ShardUsage> end() {
-        Map<HostPort, ShardUsage> usage = round.ask(primaries.keySet(), this::usage);
+        Map<HostPort, UserReading> lastUsers = round.ask(primaryOf.keySet(), this::readUsers);
+        Map<HostPort, ShardUsage> usage =
+                round.ask(primaries.keySet(), node -> usage(node, usersOf(node, lastUsers)));
         return primaries.keySet().stream()
                 .map(node -> Objects.requireNonNull(usage.get(node)))
                 .toList();
     }
 
-    private ShardUsage usage(HostPort node) {
-        ShardUsage.Users users =
-                readUsers(node).since(Objects.requireNonNull(firstUsers.get(node)));
+    private Map<HostPort, ShardUsage.Users> usersOf(
+            HostPort primary, Map<HostPort, UserReading> lastUsers) {
+        var users = new TreeMap<HostPort, ShardUsage.Users>();
+        lastUsers.forEach((node, last) -> {
+            if (primary.equals(primaryOf.get(node))) {
+                users.put(node, last.since(Objects.requireNonNull(firstUsers.get(node))));
+            }
+        });
+        return users;
+    }
+
+    private ShardUsage usage(HostPort node, Map<HostPort, ShardUsage.Users> users) {
         Reading before = Objects.requireNonNull(first.get(node));
         Reading after = read(node, true);
         double seconds = Math.max(1, after.atNs() - before.atNs()) / 1e9;
@@ -93,7 +117,8 @@ public final class LoadSample {
         try {
             keys = keysMax == 0 ? keys : hotKeys(node);
         } catch (NodeException e) {
-            problem = problem.isEmpty() ? "no hot keys: " + e.text() : problem;
+            problem =
+                    problem.isEmpty() ? "no hot keys: " + e.textOrMissingRight("hotkeys") : problem;
         }
         Map<Integer, Usage> slotsBefore = before.slots();
         Map<Integer, Usage> slots = slotsBefore == null ? null : after.slots();

@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane.load;
 
 import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.HostPort;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -10,13 +11,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param total of the whole process
 /// @param dataBytes the part of its memory that keys and values take; null if it did not say
+/// @param users of the primary and of each replica that answers
 /// @param slots only those that have keys or commands; null if the node does not count by slot
 /// @param problem what could not be measured, and why; empty if everything was, apart from the users
 public record ShardUsage(
         ClusterNode primary,
         Usage total,
         @Nullable Long dataBytes,
-        Users users,
+        Map<HostPort, Users> users,
         @Nullable Map<Integer, Usage> slots,
         List<HotKey> keys,
         String problem) {

@@ -21,7 +21,7 @@ record UserReading(long atNs, Map<String, UserCounters> users, String unavailabl
             String text = client.ask(node, "INFO", UserCounters.SECTION).string();
             return of(Info.parse(text), clockNs.getAsLong());
         } catch (NodeException _) {
-            // The shard's other figures are missing too, and their problem has the error.
+            // The health checks report a node that does not answer.
             return new UserReading(0, Map.of(), "INFO has failed");
         }
     }

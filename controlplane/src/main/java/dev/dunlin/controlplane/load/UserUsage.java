@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.load;
 
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.UserCounters;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,41 +32,44 @@ public record UserUsage(
                 (after.denials() - from.denials()) / seconds);
     }
 
-    /// {@return the sums over all shards, the user with most CPU time first}
+    /// {@return the sums over all nodes, the user with most CPU time first}
     public static List<UserUsage> of(List<ShardUsage> shards) {
         var sums = new TreeMap<String, UserUsage>();
         shards.stream()
-                .flatMap(shard -> shard.users().active().stream())
+                .flatMap(shard -> shard.users().values().stream())
+                .flatMap(users -> users.active().stream())
                 .forEach(user -> sums.merge(user.name, user, UserUsage::plus));
         return sums.values().stream()
                 .sorted(Comparator.comparingDouble(UserUsage::cpu).reversed())
                 .toList();
     }
 
-    /// {@return a sentence for each reason why shards are missing from the sums}
+    /// {@return a sentence for each reason why nodes are missing from the sums}
     public static List<String> unavailable(List<ShardUsage> shards) {
         var byReason = new TreeMap<String, List<String>>();
-        for (ShardUsage shard : shards) {
-            if (!shard.users().unavailable().isEmpty()) {
-                byReason.computeIfAbsent(shard.users().unavailable(), _ -> new ArrayList<>())
-                        .add(shard.primary().name());
+        var nodes = new TreeMap<HostPort, ShardUsage.Users>();
+        shards.forEach(shard -> nodes.putAll(shard.users()));
+        nodes.forEach((node, users) -> {
+            if (!users.unavailable().isEmpty()) {
+                byReason.computeIfAbsent(users.unavailable(), _ -> new ArrayList<>())
+                        .add(node.toString());
             }
-        }
+        });
         return byReason.entrySet().stream()
                 .map(entry ->
                         "the load by user is unavailable"
-                                + where(entry.getValue(), shards.size())
+                                + where(entry.getValue(), nodes.size())
                                 + ": "
                                 + entry.getKey())
                 .toList();
     }
 
-    private static String where(List<String> primaries, int all) {
-        if (primaries.size() == all) {
+    private static String where(List<String> nodes, int all) {
+        if (nodes.size() == all) {
             return "";
         }
-        int more = primaries.size() - 1;
-        return " for " + primaries.getFirst() + (more == 0 ? "" : " and " + more + " more");
+        int more = nodes.size() - 1;
+        return " for " + nodes.getFirst() + (more == 0 ? "" : " and " + more + " more");
     }
 
     boolean isIdle() {

@@ -56,11 +56,7 @@ public final class LoadChanges {
         Pacer pacer = changes.runner().pacer();
         var sample =
                 new LoadSample(
-                        changes.client(),
-                        changes.known().round(),
-                        pacer::nowNs,
-                        snapshot.topology(),
-                        keysMax);
+                        changes.client(), changes.known().round(), pacer::nowNs, snapshot, keysMax);
         pacer.pause(Duration.ofMillis(windowMs), new CountDownLatch(1));
         return sample.end();
     }

@@ -93,6 +93,7 @@ public final class LoadView {
                 + load.getShardsList().stream()
                         .map(ShardLoad::getProblem)
                         .filter(problem -> !problem.isEmpty())
+                        .distinct()
                         .map(problem -> "Warning: " + Words.printable(problem) + "\n")
                         .collect(Collectors.joining());
     }
