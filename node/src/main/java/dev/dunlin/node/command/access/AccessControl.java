@@ -50,7 +50,7 @@ public final class AccessControl {
     private final DenialLog log;
     private final CheckedCall call;
 
-    /// Takes the counts of replicated, imported and loaded commands, which no user of this node has sent.
+    /// Takes the counts of replicated, imported and loaded commands, which no user of this node has sent, and those of replicas' links.
     private final UserStats ofNobody = new UserStats();
 
     public AccessControl(CurrentCall ctx, CommandAudit audit, int databases) {
@@ -89,7 +89,7 @@ public final class AccessControl {
 
     /// {@return what counts for a client, or for the script that it runs}
     public UserStats statsOf(Client client) {
-        return client.fromPrimary() ? ofNobody : userOf(client).stats();
+        return client.fromPrimary() || client.replica() ? ofNobody : userOf(client).stats();
     }
 
     /// {@return what the running command may report about users}

@@ -159,4 +159,18 @@ class UserStatsTest {
         admin.call("ACL", "SETUSER", APP, "+acl|users");
         assertThat(app.call("INFO", "userstats")).contains("users_visible:1", "name=default;");
     }
+
+    @Test
+    void givenAReplicasLink_whenItAcknowledges_thenThatCountsForNobody() {
+        admin.call("ACL", "SETUSER", APP, "+psync", "+replconf");
+        app.send("PSYNC ? -1\r\n");
+        Await.until("the replica", () -> "1".equals(info("replication").get("connected_slaves")));
+        UserCounters before = counters();
+
+        app.send("REPLCONF ACK 0\r\n");
+        Await.until("its ACK", () -> info("commandstats").containsKey("cmdstat_replconf"));
+
+        assertThat(counters().commands()).isEqualTo(before.commands());
+        assertThat(counters().bytesIn()).isEqualTo(before.bytesIn());
+    }
 }
