@@ -2,9 +2,9 @@
 package dev.dunlin.node.config;
 
 import static dev.dunlin.node.config.SettingTypes.longInteger;
+import static dev.dunlin.node.config.SettingTypes.names;
 import static dev.dunlin.node.config.SettingTypes.oneOf;
 import static dev.dunlin.node.config.SettingTypes.pathName;
-import static dev.dunlin.node.config.SettingTypes.words;
 import static dev.dunlin.node.config.SettingTypes.yesNo;
 
 import java.util.List;
@@ -26,7 +26,7 @@ public final class AccessDirectives {
             "entries that ACL LOG keeps, 10,000 at most");
     public static final Setting<String> ACL_PUBSUB_DEFAULT = USERS.mutable("acl-pubsub-default", oneOf("allchannels", "resetchannels"), "resetchannels",
             "the channels that a new user or selector begins with");
-    public static final Setting<List<String>> METRICS_USERS = USERS.mutable("metrics-users", words(64), List.of(),
+    public static final Setting<List<String>> METRICS_USERS = USERS.mutable("metrics-users", names(64), List.of(),
             "users that have [series of their own](../operate/monitoring.md#find-out-who-uses-the-cluster) in `/metrics`, where anybody can read their names");
 
     private static final Topic MODULES = new Topic("modules cannot be loaded");

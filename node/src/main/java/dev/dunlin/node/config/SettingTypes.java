@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /// The types that many directives share; those of a single directive are in [SpecialTypes].
@@ -69,14 +70,23 @@ final class SettingTypes {
 
     /// Any number of words.
     static SettingType<List<String>> words() {
-        return words(Integer.MAX_VALUE);
+        return words("words", _ -> true);
     }
 
-    static SettingType<List<String>> words(int countMax) {
+    /// Names, separated by spaces. A comma is refused, because it would silently turn a list into one name.
+    static SettingType<List<String>> names(int countMax) {
+        return words(
+                "up to " + countMax + " names, separated by spaces and without commas",
+                names ->
+                        names.size() <= countMax
+                                && names.stream().noneMatch(name -> name.contains(",")));
+    }
+
+    private static SettingType<List<String>> words(String allowed, Predicate<List<String>> valid) {
         return new SettingType<>() {
             @Override
             public List<String> parse(List<String> words) {
-                if (words.size() > countMax) {
+                if (!valid.test(words)) {
                     throw new IllegalArgumentException("argument must be " + allowed());
                 }
                 return words.equals(List.of("")) ? List.of() : List.copyOf(words);
@@ -84,7 +94,7 @@ final class SettingTypes {
 
             @Override
             public String allowed() {
-                return countMax == Integer.MAX_VALUE ? "words" : "up to " + countMax + " words";
+                return allowed;
             }
 
             @Override

@@ -111,6 +111,8 @@ class MetricsTest {
             }
             assertThat(ask(node, "CONFIG", "SET", "metrics-users", "a ".repeat(64) + "b"))
                     .startsWith("-ERR");
+            assertThat(ask(node, "CONFIG", "SET", "metrics-users", "shop,jobs"))
+                    .contains("separated by spaces");
             ask(node, "CONFIG", "SET", "metrics-users", "shop future} shop");
 
             Scrape page = Scrape.with(port, "dunlin_user_commands_total{user=\"shop\"}", 2);
