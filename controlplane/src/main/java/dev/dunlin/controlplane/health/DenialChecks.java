@@ -64,10 +64,13 @@ final class DenialChecks {
                                 : ", most recently " + agoMs / 60_000 + " min ago"),
                 Remedy.clusterctl("call ACL LOG")
                         .noting(
-                                "names the clients; if the application needs it, "
+                                "this shows which clients were denied; if the application needs it, "
                                         + allow(byCommand.getFirst().getFirst())
-                                        + " with "
-                                        + commandName("user set")));
+                                        + "; "
+                                        + commandName("user set")
+                                        + " replaces all rules, so repeat those that "
+                                        + commandName("user get")
+                                        + " shows"));
     }
 
     private static String subject(RecentDenial denial) {

@@ -115,7 +115,9 @@ class ClientHealthTest {
                     assertThat(finding.evidence())
                             .isEqualTo(
                                     "its rules have denied KEYS 4 times, GET on a key once, most recently 2 min ago");
-                    assertThat(finding.remedy().note()).contains("add +keys");
+                    assertThat(finding.remedy().note())
+                            .startsWith("this shows")
+                            .contains("add +keys", "user set replaces all rules");
                 });
     }
 
