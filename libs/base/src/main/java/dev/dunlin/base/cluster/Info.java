@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
@@ -46,13 +46,17 @@ public final class Info {
     }
 
     /// {@return the records in the fields whose names have a prefix, in no order} Those that cannot be read are left out.
+    ///
+    /// @param reader gets the name without the prefix, and the value
     static <T> List<T> records(
-            Map<String, String> info, String prefix, Function<Fields, T> reader) {
+            Map<String, String> info, String prefix, BiFunction<String, Fields, T> reader) {
         var records = new ArrayList<T>();
         info.forEach((name, value) -> {
             try {
                 if (name.startsWith(prefix)) {
-                    records.add(reader.apply(Fields.parse(value.strip())));
+                    records.add(
+                            reader.apply(
+                                    name.substring(prefix.length()), Fields.parse(value.strip())));
                 }
             } catch (IllegalArgumentException _) {
                 // These are statistics, so the others are still useful.

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.URLDecoder;
 import java.net.URLEncoder;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -86,26 +85,16 @@ public record NodeStall(long number, long startMs, long durationMs, Reason reaso
         };
     }
 
-    /// {@return the stalls in these fields of INFO, by number}
+    /// {@return the stalls in these fields of INFO, by number} One whose cause only a later release knows leaves a gap in the numbers.
     public static List<NodeStall> of(Map<String, String> info) {
-        var stalls = new ArrayList<NodeStall>();
-        info.forEach((name, value) -> {
-            try {
-                if (name.startsWith(FIELD_PREFIX)) {
-                    stalls.add(parse(Long.parseLong(name.substring(FIELD_PREFIX.length())), value));
-                }
-            } catch (IllegalArgumentException _) {
-                // A later release may know more causes. The gap in the numbers shows the stall.
-            }
-        });
-        stalls.sort(Comparator.comparingLong(NodeStall::number));
-        return stalls;
+        return Info.records(info, FIELD_PREFIX, NodeStall::parse).stream()
+                .sorted(Comparator.comparingLong(NodeStall::number))
+                .toList();
     }
 
-    private static NodeStall parse(long number, String text) {
-        Fields fields = Fields.parse(text);
+    private static NodeStall parse(String number, Fields fields) {
         return new NodeStall(
-                number,
+                Long.parseLong(number),
                 fields.number("time"),
                 fields.number("ms"),
                 new Reason(

@@ -26,7 +26,7 @@ public record RecentDenial(String user, String command, String reason, long coun
         return Info.records(
                 info,
                 FIELD_PREFIX,
-                fields ->
+                (_, fields) ->
                         new RecentDenial(
                                 URLDecoder.decode(fields.text("user"), ISO_8859_1),
                                 fields.text("command"),

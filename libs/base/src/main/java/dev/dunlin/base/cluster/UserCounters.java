@@ -34,7 +34,7 @@ public record UserCounters(
         return Info.records(
                 info,
                 FIELD_PREFIX,
-                fields ->
+                (_, fields) ->
                         new UserCounters(
                                 URLDecoder.decode(fields.text("name"), ISO_8859_1),
                                 fields.number("commands"),
