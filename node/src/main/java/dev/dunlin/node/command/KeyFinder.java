@@ -94,6 +94,17 @@ public final class KeyFinder {
                 && (ctx.isWriting() || !keyspace.keepsExpired(slot));
     }
 
+    /// {@return whether a write that sets this expiry time must delete the key or field instead} During an import, what has expired is kept
+    /// and hidden. But the present time would not hide it before the next millisecond.
+    public boolean expiresAtOnce(long atMs) {
+        if (atMs > ctx.unixMs()) {
+            return false;
+        }
+        return ctx.services().mayExpire()
+                ? !ctx.client().copiesExpired()
+                : atMs == ctx.unixMs() && ctx.services().importsData() && !seesExpired();
+    }
+
     /// {@return the entry of a key, expired or not, or [CommandContext#MISSING]}
     public int findByName(Database db, byte[] name) {
         return NativeCopy.with(

@@ -104,9 +104,7 @@ public final class ExpiryCommands {
     /// Sets a key's expiry time, or deletes the key if that time has passed. The caller logs a new
     /// expiry time; this method logs a deletion.
     private static void expireAt(CommandContext ctx, Args args, int ref, long expireAtMs) {
-        if (expireAtMs <= ctx.unixMs()
-                && ctx.services().mayExpire()
-                && !ctx.client().copiesExpired()) {
+        if (ctx.finder().expiresAtOnce(expireAtMs)) {
             ctx.event("del");
             ctx.delete(args, 1, ref);
             if (ctx.effects().listening()) {

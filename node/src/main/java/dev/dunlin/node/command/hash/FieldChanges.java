@@ -41,7 +41,7 @@ final class FieldChanges {
     ///
     /// @return whether it was deleted
     boolean expire(int field, long atMs) {
-        if (atMs <= ctx.unixMs() && ctx.services().mayExpire() && !ctx.client().copiesExpired()) {
+        if (ctx.finder().expiresAtOnce(atMs)) {
             delete(field);
             return true;
         }

@@ -28,7 +28,7 @@ final class HsetexCommand {
             reply.integer(0);
             return;
         }
-        if (options.timed && options.atMs <= ctx.unixMs() && ctx.services().mayExpire()) {
+        if (options.timed && ctx.finder().expiresAtOnce(options.atMs)) {
             setExpired(ctx, args, options, there);
             reply.integer(1);
             return;

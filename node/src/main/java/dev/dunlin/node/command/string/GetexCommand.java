@@ -57,7 +57,7 @@ final class GetexCommand {
     }
 
     private static void expireAt(CommandContext ctx, Args args, int ref, long expireAtMs) {
-        if (expireAtMs <= ctx.unixMs() && ctx.services().mayExpire()) {
+        if (ctx.finder().expiresAtOnce(expireAtMs)) {
             expireNow(ctx, args, ref);
             return;
         }

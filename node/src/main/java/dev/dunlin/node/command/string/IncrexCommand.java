@@ -134,7 +134,7 @@ final class IncrexCommand {
         boolean hadTtl = ref != CommandContext.MISSING && Entry.expires(ctx.entry(ref));
         boolean setsTtl = expireAtMs != Database.NO_EXPIRY && !(options.onlyWithoutTtl && hadTtl);
         boolean removesTtl = options.persist && hadTtl;
-        if (setsTtl && expireAtMs <= ctx.unixMs() && ctx.services().mayExpire()) {
+        if (setsTtl && ctx.finder().expiresAtOnce(expireAtMs)) {
             if (ref != CommandContext.MISSING) {
                 GetexCommand.expireNow(ctx, args, ref);
             }

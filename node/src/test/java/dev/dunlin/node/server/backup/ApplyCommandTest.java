@@ -5,6 +5,7 @@ import static dev.dunlin.node.server.TestNodes.line;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.Node;
+import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.RespClient;
@@ -12,6 +13,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// CHANGEFEED APPLY.
 class ApplyCommandTest {
@@ -53,6 +56,31 @@ class ApplyCommandTest {
             assertThat(importer.call("GET", "recent")).isEqualTo("1");
             importer.call("RESET");
             Await.until("both are deleted", () -> line(node, "DBSIZE").equals(":0"));
+        }
+    }
+
+    /// A transaction has one time, so a key that only gets this time as its expiry would still exist.
+    @ParameterizedTest
+    @CsvSource({
+        "SET k 1, PEXPIRE k 0",
+        "SET k 1, EXPIRE k 0",
+        "HSET k f 1, HPEXPIRE k 0 FIELDS 1 f",
+        "HSET k f 1, HGETEX k PX 0 FIELDS 1 f",
+        "HSET k f 1, HSETEX k PX 0 FIELDS 1 f 2"
+    })
+    void givenAnImportThatKeepsExpiredKeys_whenAnotherClientExpiresAKeyNow_thenItIsGone(
+            String write, String expiry) throws Exception {
+        try (Node node = TestNodes.ready(dir);
+                var importer = new RespClient(node.port());
+                var client = new RawConnection(node.port())) {
+            importer.call("CHANGEFEED", "APPLY", "KEEP-EXPIRED", 0);
+
+            for (String command : List.of(write, "MULTI", expiry, "EXISTS k")) {
+                client.send(command + "\r\n").reply();
+            }
+
+            assertThat(client.call("EXEC")).endsWith(" :0]");
+            assertThat(line(node, "DBSIZE")).isEqualTo(":0");
         }
     }
 
