@@ -33,6 +33,12 @@ jobs:
         uses: ./.github/actions/upload-reports
         with:
           name: reports-${{ strategy.job-index }}
+      - if: always()
+        uses: actions/upload-artifact@v7
+        with:
+          name: test-times-${{ strategy.job-index }}
+          path: target/*-tests.tsv
+          if-no-files-found: ignore
 
   # One check that a branch rule can require. GitHub would count a skipped job as passed.
   gate:

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +58,7 @@ class UntidyDrillTest {
         assertThat(losses).isGreaterThanOrEqualTo(DRILLS / 100);
     }
 
+    @Tag(Repetition.TAG)
     @ParameterizedTest
     @CsvSource({
         "OLD_FILES_LOOK_NEW, a recovery has chosen older data",

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @SystemTest
+@Tag(Repetition.TAG)
 class SideBySideTest {
     /// Short measurements, because these tests check the tables and not the figures. For the same reason they pass `--tolerate 1000`,
     /// so that no round is repeated when the machine is busy.
@@ -60,7 +61,6 @@ class SideBySideTest {
     }
 
     @Test
-    @Tag(Repetition.TAG)
     void
             givenAFailoverUnderAnApplicationsTraffic_whenMeasured_thenEveryRequestCountsInItsWindowAndIsDrawn()
                     throws IOException {
@@ -79,7 +79,6 @@ class SideBySideTest {
     }
 
     @Test
-    @Tag(Repetition.TAG)
     void givenWarmServersAndTwoMixes_whenTheyTakeTurns_thenOnlyTheTurnsCountAndEachMixHasARatio()
             throws IOException {
         Run run =
@@ -101,7 +100,6 @@ class SideBySideTest {
     }
 
     @Test
-    @Tag(Repetition.TAG)
     void givenIdleServers_whenMeasuredTogether_thenEachHasItsOwnCpuTime() throws IOException {
         measure(
                 "--application --setup idle --seconds 10 --server {} --server {} --keep kept",
@@ -116,7 +114,6 @@ class SideBySideTest {
     }
 
     @Test
-    @Tag(Repetition.TAG)
     void givenTls_whenBatchesTakeManyRecords_thenEveryReplyIsRead() {
         Run run =
                 measure(
@@ -128,7 +125,6 @@ class SideBySideTest {
     }
 
     @Test
-    @Tag(Repetition.TAG)
     void givenHandshakes_whenMeasured_thenEachKindOfCertificateHasItsCpuTime() throws IOException {
         measure("--test handshake --keep kept --server {}", redis("one"));
 
@@ -141,7 +137,6 @@ class SideBySideTest {
     }
 
     @Test
-    @Tag(Repetition.TAG)
     void givenAServerByName_whenItsStartIsMeasured_thenItsRequestsHaveWaitedSomeTime()
             throws IOException {
         measure(
@@ -207,7 +202,6 @@ class SideBySideTest {
     }
 
     @Test
-    @Tag(Repetition.TAG)
     void givenTwoRedisServers_whenKeepingDataIsMeasured_thenEachTestHasBoth() throws IOException {
         measure(
                 "--tolerate 1000 --keys 1000 --load-keys 20000 --test"
@@ -266,7 +260,6 @@ class SideBySideTest {
     }
 
     @Test
-    @Tag(Repetition.TAG)
     void givenMixedData_whenWholeJobsAreMeasured_thenEachHasItsTime() throws IOException {
         measure("--commands --part jobs --keep kept --server {}", redis("one"));
 

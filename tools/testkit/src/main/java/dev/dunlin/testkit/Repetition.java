@@ -3,9 +3,8 @@ package dev.dunlin.testkit;
 
 import java.util.List;
 
-/// What `bin/dev verify --long` adds to the usual run: more seeds and rounds, and further variants of a test. Every guarantee keeps a
-/// test in the usual run.
-
+/// What `bin/dev verify --long` adds to the usual run: more seeds and rounds, further variants of a test, and the slow tests of the
+/// harnesses themselves. Every guarantee of the product keeps a test in the usual run.
 public final class Repetition {
     /// The JUnit tag of tests that only the long run has. They are excluded from the usual run, not skipped.
     public static final String TAG = "repetition";

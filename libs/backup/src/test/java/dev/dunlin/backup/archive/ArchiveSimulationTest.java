@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.dunlin.backup.store.StoreProbe.Conditions;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -30,6 +31,7 @@ class ArchiveSimulationTest {
         assertThat(segments).as("the faults leave room for progress").isGreaterThan(10L * seeds);
     }
 
+    @Tag(Repetition.TAG)
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void givenAPlantedBug_whenSimulated_thenItsDamageIsFound(ArchiveSimulation.Bug bug) {
