@@ -28,7 +28,8 @@ const LOSSES = {
 /** @param {Api.Finding} finding */
 export const isLoss = ({ id }) => id in LOSSES;
 /** A member that has lost its address goes by the start of its id. @param {Api.Node} node */
-export const address = (node) => (node.host ? `${node.host}:${node.port}` : node.id.slice(0, 8));
+export const address = (node) =>
+  node.host ? `${node.host.includes(':') ? `[${node.host}]` : node.host}:${node.port}` : node.id.slice(0, 8);
 /** @param {Api.Node} node */
 export const isOnline = (node) => node.health === 'NODE_HEALTH_ONLINE';
 /** @param {Api.Node} node */

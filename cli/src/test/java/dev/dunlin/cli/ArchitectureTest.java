@@ -40,6 +40,9 @@ class ArchitectureTest {
                                     .and(not(resideInAPackage("dev.dunlin.base.advice")))
                                     // Both ends find a cluster in the same way.
                                     .and(not(resideInAPackage("dev.dunlin.base.discovery")))
+                                    // Both ends spell addresses in the same way.
+                                    .and(not(name("dev.dunlin.base.cluster.HostPort")))
+                                    .and(not(name("dev.dunlin.base.cluster.Hosts")))
                                     .and(not(name("dev.dunlin.base.Digests")))
                                     .and(not(name("dev.dunlin.controlplane.access.Tokens")))
                                     .and(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane;
 
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.base.build.Build;
 import dev.dunlin.controlplane.kubernetes.KubernetesPlatform;
 import dev.dunlin.controlplane.reconcile.Platform;
@@ -44,7 +45,7 @@ public final class Main {
             Runtime.getRuntime().addShutdownHook(new Thread(controlPlane::close, "stop"));
             log.info(
                     "control plane ready host={} port={} data_dir={} seeds={}",
-                    options.listen().getHostString(),
+                    Hosts.canonical(options.listen().getHostString()),
                     controlPlane.port(),
                     options.dataDirectory(),
                     options.seeds());

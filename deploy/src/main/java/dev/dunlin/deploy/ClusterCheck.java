@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.deploy;
 
+import dev.dunlin.base.cluster.HostPort;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,7 +36,7 @@ public final class ClusterCheck {
                 args.length < 2
                         ? Optional.empty()
                         : Login.parse(List.of(args).subList(2, args.length));
-        if (login.isEmpty() || !args[0].matches(".+:\\d{1,5}") || !args[1].matches("\\d{1,6}")) {
+        if (login.isEmpty() || HostPort.parse(args[0]) == null || !args[1].matches("\\d{1,6}")) {
             System.out.println("usage: ClusterCheck HOST:PORT SECONDS " + Login.USAGE);
             System.exit(2);
         }
@@ -135,7 +136,7 @@ public final class ClusterCheck {
             List<String> nodes = new ArrayList<>();
             for (Object node : range.subList(2, range.size())) {
                 List<?> parts = (List<?>) node;
-                nodes.add(parts.get(0) + ":" + parts.get(1));
+                nodes.add(HostPort.text(String.valueOf(parts.get(0)), (Long) parts.get(1)));
             }
             for (int slot = (int) (long) (Long) range.get(0); slot <= (Long) range.get(1); slot++) {
                 primaries[slot] = nodes.getFirst();

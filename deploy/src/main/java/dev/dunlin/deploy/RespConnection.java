@@ -3,6 +3,7 @@ package dev.dunlin.deploy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.formats.resp.MalformedReplyException;
 import dev.dunlin.formats.resp.Reply;
@@ -27,14 +28,14 @@ final class RespConnection implements AutoCloseable {
     /// @param address HOST:PORT
     RespConnection(String address, Login login) throws IOException {
         this.address = address;
+        HostPort server = HostPort.parse(address);
+        if (server == null) {
+            throw new IOException(address + " is not HOST:PORT");
+        }
         Optional<String> password = login.password();
         Socket socket = login.socket();
-        int colon = address.lastIndexOf(':');
         try {
-            var target =
-                    new InetSocketAddress(
-                            address.substring(0, colon),
-                            Integer.parseInt(address.substring(colon + 1)));
+            var target = new InetSocketAddress(server.host(), server.port());
             client = RespClient.connect(socket, target, TIMEOUT_MS, REPLY_MAX);
             if (password.isPresent() && !exchange("AUTH", password.get()).equals("OK")) {
                 throw new IOException("the password in " + login.passwordFile() + " is refused");

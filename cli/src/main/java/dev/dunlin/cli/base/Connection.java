@@ -3,6 +3,10 @@ package dev.dunlin.cli.base;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
+import java.net.URISyntaxException;
+import java.net.URI;
+import dev.dunlin.base.cluster.Hosts;
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.advice.AdviceCodec;
 import dev.dunlin.base.discovery.Leads;
@@ -113,7 +117,7 @@ public final class Connection implements AutoCloseable {
     /// Connects to the control plane at `HOST:PORT`; errors show on the first call.
     public static Connection toServer(String target, ClientCredentials credentials) {
         var builder =
-                NettyChannelBuilder.forTarget("dns:///" + target)
+                NettyChannelBuilder.forTarget(uriOf(target))
                         .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
         if (credentials.tls() == null) {
             builder.usePlaintext();
@@ -121,7 +125,7 @@ public final class Connection implements AutoCloseable {
             builder.sslContext(sslContext(credentials.tls()));
         }
         if (!credentials.serverName().isEmpty()) {
-            builder.overrideAuthority(credentials.serverName());
+            builder.overrideAuthority(Hosts.inBrackets(Hosts.canonical(credentials.serverName())));
         }
         // gRPC's own loop would outlive the channel, and the JVM would wait 300 ms for it at exit.
         var loop =
@@ -149,6 +153,19 @@ public final class Connection implements AutoCloseable {
                 false,
                 credentials.tls() != null,
                 header::latest);
+    }
+
+    /// gRPC takes a URI, in whose path the brackets of an IPv6 address must be escaped.
+    private static String uriOf(String target) {
+        String address = HostPort.canonical(target);
+        try {
+            URI _ = new URI(null, address, null, null, null).parseServerAuthority();
+            return new URI("dns", "", "/" + address, null).toString();
+        } catch (URISyntaxException _) {
+            throw CliException.usage(
+                    "\"" + target + "\" is not a valid host name or IP address with a port",
+                    "check --server; an IPv6 address is written like '[::1]:7000'");
+        }
     }
 
     private static SslContext sslContext(TlsMaterial tls) {
@@ -212,7 +229,7 @@ public final class Connection implements AutoCloseable {
                         nodes().list(ListNodesRequest.getDefaultInstance()).getNodesList().stream()
                                 .filter(node -> node.getHealth() == NodeHealth.NODE_HEALTH_ONLINE)
                                 .limit(SEEDS_MAX)
-                                .map(node -> node.getHost() + ":" + node.getPort())
+                                .map(node -> HostPort.text(node.getHost(), node.getPort()))
                                 .toList();
             } catch (StatusRuntimeException _) {
                 // The advice then has a placeholder.

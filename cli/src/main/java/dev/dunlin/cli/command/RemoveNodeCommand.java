@@ -3,6 +3,7 @@ package dev.dunlin.cli.command;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.options.ChangeOptions;
@@ -75,7 +76,7 @@ final class RemoveNodeCommand implements Callable<Integer> {
                     local.processesOf(
                             nodes.stream()
                                     .filter(candidate ->
-                                            node.equals(Words.address(candidate))
+                                            HostPort.canonical(node).equals(Words.address(candidate))
                                                     || candidate.getId().startsWith(node))
                                     .map(Words::address)
                                     .limit(1)

@@ -3,6 +3,7 @@ package dev.dunlin.cli.context;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.remedy.Route;
 import java.util.HashMap;
@@ -54,7 +55,7 @@ public record Context(String name, String clusterId, Map<String, String> options
                                             option.getValue()
                                                     .split(",", key.equals("--seed") ? -1 : 1))
                                     .allMatch(address ->
-                                            address.matches("[\\w.:%\\[\\]-]+:\\d{1,5}")),
+                                            address.matches("[\\w.:%\\[\\]-]+") && HostPort.parse(address) != null),
                     key.substring(2) + " must be HOST:PORT");
         }
     }

@@ -152,7 +152,7 @@ public final class Document {
         var map =
                 map(
                         "id", node.getId(),
-                        "address", node.getHost() + ":" + node.getPort(),
+                        "address", Words.address(node),
                         "role", Words.role(node.getRole()),
                         "health", Words.health(node.getHealth()),
                         "slots", Words.ranges(node.getSlotsList()),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.output;
 
+import dev.dunlin.base.cluster.HostPort;
 import com.google.protobuf.ByteString;
 import dev.dunlin.controlplane.v1.LoadMetric;
 import dev.dunlin.controlplane.v1.Node;
@@ -63,9 +64,7 @@ public final class Words {
 
     /// {@return `HOST:PORT`, as plans and workflows name a node}
     public static String address(Node member) {
-        return (member.getHost().contains(":") ? "[" + member.getHost() + "]" : member.getHost())
-                + ":"
-                + member.getPort();
+        return HostPort.text(member.getHost(), member.getPort());
     }
 
     /// {@return the word for `--by`}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.console;
 
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.base.secrets.TlsMaterial;
 import dev.dunlin.controlplane.grpc.PendingConnections;
 import io.netty.channel.Channel;
@@ -73,7 +74,7 @@ public final class ConsoleServer implements AutoCloseable {
         listener = bound.channel();
         LOG.info(
                 "console served host={} port={} tls={}",
-                options.listen().getHostString(),
+                Hosts.canonical(options.listen().getHostString()),
                 port(),
                 tls != null);
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.controlplane.access.Caller;
 import io.grpc.Grpc;
 import io.grpc.MethodDescriptor;
@@ -23,7 +24,7 @@ record CallInfo(String method, Caller caller, String address, String certificate
         return new CallInfo(
                 shortName(call.getMethodDescriptor()),
                 caller,
-                address(call).map(InetAddress::getHostAddress).orElse(IN_PROCESS),
+                address(call).map(Hosts::text).orElse(IN_PROCESS),
                 subject(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)));
     }
 

@@ -46,12 +46,11 @@ final class EndpointsMapper {
     /// @param use the first word of the port's directives
     private static Optional<String> address(
             HostPort node, Map<String, String> settings, String use, boolean tls) {
-        String host = node.host().contains(":") ? "[" + node.host() + "]" : node.host();
         String kind = tls ? "tls-" : "";
         long port = Info.number(settings, kind + use + "-port", 0);
         long announced = Info.number(settings, use + "-announce-" + kind + "port", 0);
         return port == 0
                 ? Optional.empty()
-                : Optional.of(host + ":" + (announced == 0 ? port : announced));
+                : Optional.of(HostPort.text(node.host(), announced == 0 ? port : announced));
     }
 }

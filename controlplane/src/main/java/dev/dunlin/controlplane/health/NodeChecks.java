@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.Topology;
@@ -94,7 +97,7 @@ final class NodeChecks {
                             Finding.Check.REPLICA_NOT_A_MEMBER,
                             Finding.Severity.INFO,
                             "node " + node.name(),
-                            addresses + " is not in the cluster and " + consequence,
+                            Stream.of(addresses.split(",", -1)).map(HostPort::canonical).collect(Collectors.joining(",")) + " is not in the cluster and " + consequence,
                             Remedy.NONE.noting(
                                     "stop that server if it was removed; if it is a member, set its replica-announce-ip and replica-announce-port")));
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
@@ -132,8 +133,6 @@ final class OutageRemedies {
         HostPort address = node.address();
         return address != null
                 && (said.isEmpty() || said.contains("1"))
-                && (address.host().startsWith("127.")
-                        || address.host().equals("localhost")
-                        || address.host().equals("::1"));
+                && Hosts.isLoopback(address.host());
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
+import dev.dunlin.base.cluster.Hosts;
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import java.util.ArrayList;
@@ -51,8 +53,8 @@ final class SyncChecks {
                                 !"up".equals(snapshot.infoOf(replica).get("master_link_status")));
         String receiver =
                 isReplica
-                        ? "the replica " + drop.group(1) + ":" + drop.group(2)
-                        : "a backup or follower at " + drop.group(1);
+                        ? "the replica " + HostPort.canonical(drop.group(1) + ":" + drop.group(2))
+                        : "a backup or follower at " + Hosts.canonical(drop.group(1));
         return new Finding(
                 Finding.Check.SYNC_FAILED,
                 isReplica && lacksCopy ? Finding.Severity.WARN : Finding.Severity.INFO,

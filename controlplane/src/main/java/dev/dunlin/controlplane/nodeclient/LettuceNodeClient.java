@@ -6,6 +6,7 @@ import static dev.dunlin.controlplane.nodeclient.NodeConnections.COMMAND_TIMEOUT
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.ClusterNodesParser;
 import dev.dunlin.base.cluster.HostPort;
@@ -178,7 +179,7 @@ public final class LettuceNodeClient implements NodeClient {
         String address;
         try {
             // MEET takes numeric addresses only.
-            address = InetAddress.getByName(peer.host()).getHostAddress();
+            address = Hosts.text(InetAddress.getByName(peer.host()));
         } catch (UnknownHostException _) {
             throw new NodeException(peer, Reason.UNREACHABLE, "unknown host " + peer.host());
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.cluster.ClusterMember;
@@ -11,7 +12,6 @@ import dev.dunlin.node.replication.PeerAddresses;
 import dev.dunlin.node.sentinel.ReplicaPortAddresses;
 import dev.dunlin.node.sentinel.SentinelView;
 import dev.dunlin.node.sentinel.StandaloneAddresses;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: the node's loop.
 public final class ClientPerspective {
-    private static final Pattern PORT_AND_BRACKETS = Pattern.compile(":[0-9]+$|[\\[\\]]");
-
     private ClientPerspective() {}
 
     /// {@return the shard in Sentinel's terms; null until the node has joined its cluster}
@@ -34,7 +32,7 @@ public final class ClientPerspective {
     }
 
     private static String ownIp(ClientLink link) {
-        return PORT_AND_BRACKETS.matcher(link.localAddress()).replaceAll("");
+        return Hosts.of(link.localAddress());
     }
 
     /// {@return the value of [PortRules#ADDRESSES_FIELD]; empty until the node has joined its cluster}

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.network;
 
+import java.util.Set;
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.clusterbus.model.ClusterView;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /// Says which peers a node has that is protected by a password, but whose bus is not (ADR 120).
 final class PeerRules {
-    /// The loopback addresses, and the unspecified ones, which lead there too.
-    private static final Pattern LOCAL =
-            Pattern.compile("(?i)(::ffff:)?127(\\.\\d{1,3}){3}|0\\.0\\.0\\.0|[0:]*:0*1?");
+    /// The unspecified addresses, which lead to loopback too.
+    private static final Set<String> UNSPECIFIED = Set.of("0.0.0.0", "::");
 
     private PeerRules() {}
 
@@ -28,6 +28,6 @@ final class PeerRules {
     }
 
     static boolean isLocal(String ip) {
-        return LOCAL.matcher(ip).matches();
+        return Hosts.isLoopback(ip) || UNSPECIFIED.contains(Hosts.canonical(ip));
     }
 }

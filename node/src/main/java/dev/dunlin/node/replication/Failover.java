@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.node.replication.primary.ReplicaAcks;
 import dev.dunlin.node.replication.primary.ReplicaProgress;
 import dev.dunlin.node.replication.primary.ReplicaState;
@@ -126,7 +127,7 @@ public final class Failover {
 
     private static @Nullable ReplicaProgress find(PrimaryAddress address, ReplicaAcks acks) {
         for (ReplicaProgress replica : acks.replicas()) {
-            if (replica.port() == address.port() && replica.ip().equals(address.host())) {
+            if (replica.port() == address.port() && Hosts.canonical(replica.ip()).equals(Hosts.canonical(address.host()))) {
                 return replica;
             }
         }

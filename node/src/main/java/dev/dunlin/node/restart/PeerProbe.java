@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.restart;
 
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.ProbeResult;
 import dev.dunlin.base.cluster.ProbeResult.Kind;
 import dev.dunlin.clusterbus.model.NodeView;
@@ -122,6 +123,6 @@ final class PeerProbe {
                 ? Optional.empty()
                 : Optional.of(
                         new ProbeResult(
-                                stage, peer.address().ip() + ":" + peer.address().port(), failure));
+                                stage, HostPort.text(peer.address().ip(), peer.address().port()), failure));
     }
 }

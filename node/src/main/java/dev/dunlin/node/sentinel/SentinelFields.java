@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.sentinel;
 
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.ReplicaOffer;
@@ -63,7 +64,7 @@ public record SentinelFields(SentinelView view, NodeView primary) {
 
     /// {@return the name of a replica}
     static String address(String host, int port) {
-        return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+        return Hosts.inBrackets(host) + ":" + port;
     }
 
     private Map<String, Object> common(

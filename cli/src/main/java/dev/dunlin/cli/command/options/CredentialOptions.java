@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.options;
 
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.base.file.SmallFile;
 import dev.dunlin.base.secrets.TlsFiles;
 import dev.dunlin.cli.base.CliException;
@@ -89,7 +90,7 @@ public final class CredentialOptions {
                         null);
         String name =
                 serverName == null ? environment.variable("DUNLIN_TLS_SERVER_NAME") : serverName;
-        if (!name.matches("[A-Za-z0-9.-]*")) {
+        if (!name.matches("[A-Za-z0-9.-]*") && !Hosts.isNumeric(name)) {
             throw CliException.usage(
                     "\"" + name + "\" is not a host name", "check --tls-server-name");
         }

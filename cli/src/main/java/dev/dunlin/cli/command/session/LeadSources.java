@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.session;
 
+import dev.dunlin.cli.output.Words;
 import dev.dunlin.base.discovery.Leads;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Connection;
@@ -112,7 +113,7 @@ final class LeadSources {
 
     private static List<String> members(ClusterStatus status) {
         return status.getNodesList().stream()
-                .map(node -> node.getHost() + ":" + node.getPort())
+                .map(Words::address)
                 .toList();
     }
 

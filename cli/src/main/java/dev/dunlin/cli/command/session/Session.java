@@ -3,6 +3,7 @@ package dev.dunlin.cli.command.session;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.discovery.Leads;
 import dev.dunlin.base.secrets.NodeLogin;
@@ -41,7 +42,6 @@ import picocli.CommandLine.ParseResult;
 /// Thread: the command's.
 public final class Session {
     private static final String HOME_AND_CLEAR = "\u001b[H\u001b[J";
-    private static final int PORT_MAX = 65_535;
     private static final String SERVER_DEFAULT = "127.0.0.1:7000";
 
     private Terminal terminal;
@@ -209,16 +209,11 @@ public final class Session {
                 && environment.variable("DUNLIN_SERVER").isEmpty();
     }
 
-    /// {@return `text` if it is written as an address}
+    /// {@return the address in `text`, as the control plane spells it}
     public static String requireAddress(String option, String text) {
-        int colon = text.lastIndexOf(':');
-        boolean host = colon > 0 && text.chars().noneMatch(c -> c <= ' ' || c == '/');
-        String port = text.substring(colon + 1);
-        if (host && port.matches("[0-9]{1,5}")) {
-            int number = Integer.parseInt(port);
-            if (number >= 1 && number <= PORT_MAX) {
-                return text;
-            }
+        HostPort address = HostPort.parse(text);
+        if (address != null) {
+            return address.toString();
         }
         throw CliException.usage(
                 option + " wants HOST:PORT with a port from 1 to 65535, not \"" + text + "\"",

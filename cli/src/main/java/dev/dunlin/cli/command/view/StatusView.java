@@ -179,7 +179,7 @@ public final class StatusView {
         }
         int dot = hostname.indexOf('.');
         return hostname.isEmpty()
-                ? node.getHost() + ":" + node.getPort()
+                ? Words.address(node)
                 : dot < 0 ? hostname : hostname.substring(0, dot);
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.lossless;
 
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.model.Location;
@@ -75,7 +76,7 @@ final class KeeperRating {
         int zone = node.details.location.zone();
         int named = node.details.location.machine();
         var machine =
-                new Location(zone, named != NO_MACHINE ? named : node.address.ip().hashCode());
+                new Location(zone, named != NO_MACHINE ? named : Hosts.canonical(node.address.ip()).hashCode());
         return zone == 0 ? Stream.of(machine) : Stream.of(machine, new Location(zone, NO_MACHINE));
     }
 }

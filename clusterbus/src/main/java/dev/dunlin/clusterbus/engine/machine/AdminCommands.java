@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.machine;
 
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.ShardId;
@@ -63,7 +64,7 @@ final class AdminCommands {
                     "Invalid node address specified: " + command.ip() + ":" + command.port());
         }
         membership.startHandshake(
-                NodeAddress.of(command.ip(), command.port(), command.busPort()), true);
+                NodeAddress.of(Hosts.canonical(command.ip()), command.port(), command.busPort()), true);
         return CommandResult.OK;
     }
 

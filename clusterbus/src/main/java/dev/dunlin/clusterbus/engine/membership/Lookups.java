@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.membership;
 
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.clusterbus.engine.Effect;
 import dev.dunlin.clusterbus.engine.Event;
@@ -137,9 +138,9 @@ public final class Lookups {
         var candidates = new ArrayList<String>();
         for (String ip : ips) {
             if (NumericAddress.valid(ip)
-                    && !(ip.equals(node.dialIp()) && !node.has(NodeFlags.NOADDR))
+                    && !(isAt(node, ip) && !node.has(NodeFlags.NOADDR))
                     && !livesAnother(node, ip)
-                    && (!isLoopback(ip) || isLocal())) {
+                    && (!Hosts.isLoopback(ip) || isLocal())) {
                 candidates.add(ip);
             }
         }
@@ -154,7 +155,7 @@ public final class Lookups {
         for (Node other : core.table.nodes()) {
             if (other != node
                     && (other.isMyself() || other.linked())
-                    && ip.equals(other.dialIp())
+                    && isAt(other, ip)
                     && other.address.busPort() == node.address.busPort()) {
                 return true;
             }
@@ -166,11 +167,13 @@ public final class Lookups {
     /// trying: machines often resolve their own name to one, and it must not spread to others}
     private boolean isLocal() {
         String mine = core.myself().address.ip();
-        return mine.isEmpty() || isLoopback(mine);
+        return mine.isEmpty() || Hosts.isLoopback(mine);
     }
 
-    private static boolean isLoopback(String ip) {
-        return ip.startsWith("127.") || ip.equals("::1");
+    /// A node may announce its IPv6 address in any spelling.
+    private static boolean isAt(Node node, String ip) {
+        String known = node.dialIp();
+        return known != null && Hosts.canonical(known).equals(ip);
     }
 
     /// A node has sent something on a trial connection.

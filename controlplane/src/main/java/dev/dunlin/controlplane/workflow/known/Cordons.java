@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.workflow.known;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.file.AtomicFile;
@@ -43,11 +44,11 @@ public final class Cordons {
     /// {@return whether the node names this machine, or has this host in its address}
     public static boolean isOnHost(ClusterSnapshot snapshot, ClusterNode node, String host) {
         return snapshot.placeOf(node).host().equals(host)
-                || (node.address() != null && node.address().host().equals(host));
+                || (node.address() != null && node.address().host().equals(Hosts.canonical(host)));
     }
 
     public synchronized Optional<Cordon> find(String target) {
-        return all.stream().filter(cordon -> cordon.target().equals(target)).findFirst();
+        return all.stream().filter(cordon -> Hosts.canonical(cordon.target()).equals(Hosts.canonical(target))).findFirst();
     }
 
     public synchronized List<Cordon> all() {

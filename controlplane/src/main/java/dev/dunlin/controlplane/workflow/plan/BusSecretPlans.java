@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.workflow.plan;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.BusProtection;
 import dev.dunlin.base.cluster.ClusterNode;
@@ -16,7 +17,6 @@ import dev.dunlin.controlplane.nodeclient.NodeException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /// Decides when a cluster gets a bus secret, and which nodes can join one that has it (ADR 120).
 public final class BusSecretPlans {
@@ -27,7 +27,6 @@ public final class BusSecretPlans {
                     clusterctl("config unset", StoredBusSecret.ITEM.name()));
 
     private static final String OTHER_PROGRAM = " runs Redis, Valkey or an older Dunlin";
-    private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d+){3}|::1");
 
     private BusSecretPlans() {}
 
@@ -104,7 +103,7 @@ public final class BusSecretPlans {
     }
 
     public static boolean isLoopback(HostPort address) {
-        return LOOPBACK.matcher(address.host()).matches();
+        return Hosts.isLoopback(address.host());
     }
 
     /// Throws [Refused] if the cluster has a secret that a node at this address could never use.

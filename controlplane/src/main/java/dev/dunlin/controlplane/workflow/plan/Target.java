@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.workflow.plan;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Topology;
@@ -25,7 +26,8 @@ public record Target(String key, String name, List<ClusterNode> nodes) {
                         .sorted(Comparator.comparing(ClusterNode::name))
                         .toList();
         if (!onHost.isEmpty()) {
-            return new Target(text, "host " + text, onHost);
+            String host = Hosts.canonical(text);
+            return new Target(host, "host " + host, onHost);
         }
         if (snapshot.topology().find(text).isEmpty()
                 && HostPort.parse(text) == null

@@ -7,6 +7,7 @@ import static java.net.HttpURLConnection.HTTP_OK;
 import static java.net.HttpURLConnection.HTTP_UNAVAILABLE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.base.cluster.Hosts;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -63,7 +64,7 @@ public final class HttpPages implements AutoCloseable {
         server.start();
         LOG.info(
                 "metrics and probes served host={} port={}",
-                address.getHostString(),
+                Hosts.canonical(address.getHostString()),
                 server.getAddress().getPort());
     }
 

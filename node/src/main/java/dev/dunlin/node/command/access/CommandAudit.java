@@ -4,6 +4,7 @@ package dev.dunlin.node.command.access;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.acl.Denial;
 import dev.dunlin.node.audit.AuditLog;
@@ -168,8 +169,7 @@ public final class CommandAudit {
     }
 
     private static String hostOf(Client client) {
-        String address = client.sender().link().peerAddress();
-        return address.substring(0, Math.max(0, address.lastIndexOf(':')));
+        return Hosts.of(client.sender().link().peerAddress());
     }
 
     private static AuditRecord record(String event, Client client, String user, String command) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.connection;
 
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.node.acl.Users;
 import dev.dunlin.node.command.CommandContext;
@@ -170,7 +171,7 @@ final class ClientFilter {
             }
             case "addr" -> client -> client.link().peerAddress().equals(value);
             case "laddr" -> client -> client.link().localAddress().equals(value);
-            case "ip" -> client -> ip(client.link().peerAddress()).equals(value);
+            case "ip" -> client -> Hosts.of(client.link().peerAddress()).equals(Hosts.canonical(value));
             case "name" -> client -> client.name().equals(value);
             case "lib-name" -> client -> client.libraryName().equals(value);
             case "lib-ver" -> client -> client.libraryVersion().equals(value);
@@ -193,12 +194,6 @@ final class ClientFilter {
                 yield client -> (ctx.steadyMs() - client.lastCommandAtMs()) / 1000 >= seconds;
             }
         };
-    }
-
-    /// {@return the address without its port, and without the brackets of IPv6}
-    private static String ip(String address) {
-        String ip = address.substring(0, Math.max(0, address.lastIndexOf(':')));
-        return ip.startsWith("[") ? ip.substring(1, ip.length() - 1) : ip;
     }
 
     private Predicate<Client> user(int argument) {

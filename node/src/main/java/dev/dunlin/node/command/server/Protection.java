@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.server;
 
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.config.Setting;
 
@@ -19,8 +20,6 @@ final class Protection {
 
     private static boolean isLocal(String address) {
         // The address of a client of the Unix socket is its path.
-        return address.startsWith("/")
-                || address.startsWith("127.")
-                || address.startsWith("[::1]:");
+        return address.startsWith("/") || Hosts.isLoopback(Hosts.of(address));
     }
 }

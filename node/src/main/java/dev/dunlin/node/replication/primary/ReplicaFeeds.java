@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication.primary;
 
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeAddress;
@@ -18,10 +19,8 @@ import dev.dunlin.node.replication.sync.ReplicationHost;
 import dev.dunlin.node.replication.sync.SnapshotSource;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
-import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -224,17 +223,15 @@ public final class ReplicaFeeds implements PrimaryFeed.Owner {
     }
 
     private static boolean isHostOf(String host, NodeAddress address) {
-        byte[] ip = NetUtil.createByteArrayFromIpAddressString(host);
-        return ip == null
-                ? host.equalsIgnoreCase(address.hostname())
-                : Arrays.equals(ip, NetUtil.createByteArrayFromIpAddressString(address.ip()));
+        return host.equalsIgnoreCase(address.hostname())
+                || Hosts.canonical(host).equals(Hosts.canonical(address.ip()));
     }
 
     private static String ip(Channel channel, ReplicaOptions options) {
         return options.ipAddress()
                 .orElseGet(() ->
                         channel.remoteAddress() instanceof InetSocketAddress address
-                                ? address.getAddress().getHostAddress()
+                                ? Hosts.text(address.getAddress())
                                 : "");
     }
 
