@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli;
 
+import dev.dunlin.base.names.JvmNameCache;
 import dev.dunlin.cli.base.Environment;
 import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.base.Terminal;
@@ -24,8 +25,7 @@ public final class ClusterCtl {
         if (System.getProperty("logback.configurationFile") == null) {
             System.setProperty("logback.configurationFile", "cli-logback.xml");
         }
-        // A failover can move a name, and the JVM would keep its old address for 30 s.
-        System.getProperties().putIfAbsent("sun.net.inetaddr.ttl", "1");
+        JvmNameCache.turnOff();
         shortenStart();
         int status = run(systemTerminal(), Environment.system(), args);
         // System.exit searches every jar for a logger, so it is called only if returning will not

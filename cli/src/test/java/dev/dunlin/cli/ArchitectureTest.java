@@ -40,6 +40,7 @@ class ArchitectureTest {
                                     .and(not(resideInAPackage("dev.dunlin.base.advice")))
                                     // Both ends find a cluster in the same way.
                                     .and(not(resideInAPackage("dev.dunlin.base.discovery")))
+                                    .and(not(resideInAPackage("dev.dunlin.base.names")))
                                     // Both ends spell addresses in the same way.
                                     .and(not(name("dev.dunlin.base.cluster.HostPort")))
                                     .and(not(name("dev.dunlin.base.cluster.Hosts")))

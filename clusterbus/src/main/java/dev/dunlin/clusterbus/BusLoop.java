@@ -365,7 +365,6 @@ final class BusLoop {
         started.complete(null);
         pending.clear();
         links.closeAll();
-        names.close();
         calls.values().forEach(call -> call.complete(ClusterBus.STOPPED));
         calls.clear();
     }

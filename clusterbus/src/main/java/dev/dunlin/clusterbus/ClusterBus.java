@@ -113,21 +113,10 @@ public final class ClusterBus implements AutoCloseable {
     public static ClusterBus start(
             BusConfig config, ClusterHost host, BusTransport transport, SteadyClock clock)
             throws IOException, NodesConfException {
-        return start(config, host, transport, clock, NameLookups.system());
-    }
-
-    /// Same, but resolves the names of nodes with `names` instead of this machine's resolver.
-    public static ClusterBus start(
-            BusConfig config,
-            ClusterHost host,
-            BusTransport transport,
-            SteadyClock clock,
-            NameLookups.Source names)
-            throws IOException, NodesConfException {
         var file = NodesConfFile.open(config.nodesConf(), config.tls());
         boolean started = false;
         try {
-            var bus = new ClusterBus(config, host, transport, clock, names, file);
+            var bus = new ClusterBus(config, host, transport, clock, file);
             started = true;
             return bus;
         } finally {
@@ -142,7 +131,6 @@ public final class ClusterBus implements AutoCloseable {
             ClusterHost host,
             BusTransport transport,
             SteadyClock clock,
-            NameLookups.Source names,
             NodesConfFile file)
             throws IOException, NodesConfException {
         this.saver = new StateSaver(file, "cluster-conf-" + config.busPort());
@@ -180,7 +168,7 @@ public final class ClusterBus implements AutoCloseable {
                             config.engine(),
                             saver,
                             network,
-                            new NameLookups(loop, names),
+                            new NameLookups(loop),
                             host);
             // No peer may get an answer before the engine knows how new the data is.
             loop.execute(bus::reportHost);

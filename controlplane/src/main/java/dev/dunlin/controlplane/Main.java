@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane;
 
+import dev.dunlin.base.names.JvmNameCache;
 import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.base.build.Build;
 import dev.dunlin.controlplane.kubernetes.KubernetesPlatform;
@@ -22,6 +23,7 @@ public final class Main {
     static void main(String[] args) throws InterruptedException {
         // The output is parsed by programs, and some locales use non-ASCII digits.
         Locale.setDefault(Locale.ROOT);
+        JvmNameCache.turnOff();
         if (List.of(args).contains("--help") || List.of(args).contains("-h")) {
             System.out.print(Flags.usage());
             return;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.deploy;
 
+import dev.dunlin.base.names.JvmNameCache;
 import dev.dunlin.base.cluster.HostPort;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ public final class ClusterCheck {
 
     /// Runs and ends the process with the exit code.
     public static void main(String[] args) {
+        JvmNameCache.turnOff();
         Optional<Login> login =
                 args.length < 2
                         ? Optional.empty()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node;
 
+import dev.dunlin.base.names.JvmNameCache;
 import dev.dunlin.base.UserData;
 import dev.dunlin.base.build.Build;
 import dev.dunlin.clusterbus.store.NodesConfException;
@@ -34,7 +35,6 @@ import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.security.Security;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -51,8 +51,7 @@ public final class Main {
     public static void main(String[] args) throws InterruptedException {
         // Other programs parse this program's output, and some locales do not use ASCII digits.
         Locale.setDefault(Locale.ROOT);
-        // Do not cache failed name lookups, so that a host name is found as soon as it exists.
-        Security.setProperty("networkaddress.cache.negative.ttl", "0");
+        JvmNameCache.turnOff();
         List<String> words = List.of(args);
         if (words.size() == 1 && (words.contains("-v") || words.contains("--version"))) {
             System.out.println(

@@ -245,6 +245,19 @@ class ArchitectureTest {
                     .callMethod(BufferShares.class, "ofProcess")
                     .because("a test or a simulation must be able to give a part its own limits");
 
+    @ArchTest
+    static final ArchRule ONLY_THE_DIALER_CONNECTS =
+            noClasses()
+                    .that()
+                    .doNotHaveSimpleName("Dialer")
+                    .should()
+                    .accessTargetWhere(
+                            describe(
+                                    "it is Bootstrap.connect",
+                                    access -> access.getTargetOwner().getName().equals("io.netty.bootstrap.Bootstrap")
+                                            && access.getName().equals("connect")))
+                    .because("Netty would look a host name up on the node's loop");
+
     private static final Set<String> HEAP_MEASURES =
             Set.of(
                     "java.lang.Runtime.maxMemory",

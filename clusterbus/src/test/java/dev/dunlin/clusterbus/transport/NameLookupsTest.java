@@ -3,6 +3,8 @@ package dev.dunlin.clusterbus.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.names.JvmNameCache;
+import dev.dunlin.base.names.HostNames;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.Programs;
@@ -47,7 +49,7 @@ class NameLookupsTest {
 
     @Test
     void givenNames_whenLookedUp_thenTheLoopGetsNumericAddressesOrNone() throws Exception {
-        NameLookups.Source source =
+        HostNames.Source source =
                 name -> {
                     if (name.equals("nobody.example")) {
                         throw new UnknownHostException(name);
@@ -56,12 +58,11 @@ class NameLookupsTest {
                             InetAddress.getByAddress(name, new byte[] {10, 0, 0, 7}),
                             InetAddress.getByName("2001:db8::7"));
                 };
-        try (var names = new NameLookups(loop, source)) {
-            ask(names, "seven.example");
-            Await.until("answered", () -> answers.size() == 1);
-            ask(names, "nobody.example");
-            Await.until("answered", () -> answers.size() == 2);
-        }
+        var names = new NameLookups(loop, source, Await.TIMEOUT_MS);
+        ask(names, "seven.example");
+        Await.until("answered", () -> answers.size() == 1);
+        ask(names, "nobody.example");
+        Await.until("answered", () -> answers.size() == 2);
 
         assertThat(answers).containsExactly(List.of("10.0.0.7", "2001:db8::7"), List.of());
         assertThat(offTheLoop).hasValue(0);
@@ -72,7 +73,7 @@ class NameLookupsTest {
             throws Exception {
         var hangs = new CountDownLatch(1);
         var waiting = new AtomicInteger();
-        NameLookups.Source source =
+        HostNames.Source source =
                 _ -> {
                     waiting.incrementAndGet();
                     try {
@@ -82,17 +83,16 @@ class NameLookupsTest {
                     }
                     return List.of(InetAddress.getLoopbackAddress());
                 };
-        try (var names = new NameLookups(loop, source, 200)) {
-            for (int i = 0; i < 200; i++) {
-                ask(names, "node-" + i + ".example");
-            }
-            Await.until("all are answered", () -> answers.size() == 200);
-            assertThat(waiting.get()).isLessThanOrEqualTo(4);
-
-            hangs.countDown();
-            ask(names, "again.example");
-            Await.until("it goes on", () -> answers.size() == 201);
+        var names = new NameLookups(loop, source, 200);
+        for (int i = 0; i < 200; i++) {
+            ask(names, "node-" + i + ".example");
         }
+        Await.until("all are answered", () -> answers.size() == 200);
+        assertThat(waiting.get()).isLessThanOrEqualTo(4);
+
+        hangs.countDown();
+        ask(names, "again.example");
+        Await.until("it goes on", () -> answers.size() == 201);
         assertThat(answers.subList(0, 200)).allMatch(List::isEmpty);
     }
 
@@ -101,7 +101,7 @@ class NameLookupsTest {
     void givenNameThatHasMoved_whenAskedAgain_thenTheAnswerIsNew(@TempDir Path directory)
             throws Exception {
         Path hosts = directory.resolve("hosts");
-        Files.writeString(hosts, "10.0.0.1 node.example\n");
+        Files.writeString(hosts, "");
 
         String withHosts = "mount --bind \"$0\" /etc/hosts && exec \"$@\"";
 
@@ -115,10 +115,7 @@ class NameLookupsTest {
                         hosts);
 
         assertThat(said.lines())
-                .containsExactly(
-                        "[node.example/10.0.0.1]",
-                        "[node.example/10.0.0.2]",
-                        "the JVM remembers node.example/10.0.0.1");
+                .containsExactly( "[node.example/10.0.0.1]", "[node.example/10.0.0.2]");
     }
 
     /// Looks a name up, changes its address, and looks it up again.
@@ -127,12 +124,10 @@ class NameLookupsTest {
 
         @SuppressWarnings("SystemOut") // The test reads it.
         public static void main(String[] arguments) throws Exception {
-            List<InetAddress> known = List.of(InetAddress.getAllByName("node.example"));
-            System.out.println(SystemNames.lookUp("node.example"));
-            Files.writeString(Path.of(arguments[0]), "10.0.0.2 node.example\n");
-            System.out.println(SystemNames.lookUp("node.example"));
-            if (List.of(InetAddress.getAllByName("node.example")).equals(known)) {
-                System.out.println("the JVM remembers " + known.getFirst());
+            JvmNameCache.turnOff();
+            for (String ip : List.of("10.0.0.1", "10.0.0.2")) {
+                Files.writeString(Path.of(arguments[0]), ip + " node.example\n");
+                System.out.println(HostNames.SYSTEM.lookUp("node.example").get());
             }
         }
     }

@@ -73,6 +73,7 @@ final class NodeConnections implements AutoCloseable {
         this.credentials = credentials;
         resources =
                 DefaultClientResources.builder()
+                        .addressResolverGroup(new SystemResolvers())
                         .ioThreadPoolSize(2)
                         .computationThreadPoolSize(2)
                         .build();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.cluster;
 
+import dev.dunlin.base.cluster.Hosts;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -9,7 +10,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Resolves `cluster-announce-ip` when it is a host name. Peers and clients are told the address,
+/// Resolves `cluster-announce-ip` at the start, if it is a host name; [AnnouncedIpRules] follows it later. Peers and clients are told the address,
 /// because the cluster bus accepts no name in its place, and because they then do not have to wait
 /// for DNS.
 ///
@@ -64,12 +65,12 @@ public final class AnnouncedIp {
     /// @throws IOException when the name still has no address after [#PATIENCE_MS]
     public String find(String announced) throws IOException {
         if (isPlain(announced)) {
-            return announced;
+            return Hosts.canonical(announced);
         }
         long deadlineMs = steadyMs.getAsLong() + PATIENCE_MS;
         for (int tries = 0; ; tries++) {
             try {
-                String ip = withoutScope(lookup.find(announced).getHostAddress());
+                String ip = Hosts.text(lookup.find(announced));
                 LOG.info("announcing ip={} of name={}", ip, announced);
                 return ip;
             } catch (UnknownHostException e) {
@@ -99,11 +100,5 @@ public final class AnnouncedIp {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted during the DNS lookup of " + announced, e);
         }
-    }
-
-    /// Removes the scope: `fe80::1%eth0` means nothing on other hosts.
-    private static String withoutScope(String ip) {
-        int scope = ip.indexOf('%');
-        return scope < 0 ? ip : ip.substring(0, scope);
     }
 }

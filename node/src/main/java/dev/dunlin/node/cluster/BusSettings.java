@@ -59,7 +59,8 @@ public final class BusSettings {
             throw new IOException(
                     "the cluster bus cannot have port " + busPort + "; set cluster-port");
         }
-        List<InetAddress> addresses = Addresses.toListenOn(settings.get(Directives.BIND));
+        List<String> bind = settings.get(Directives.BIND);
+        List<InetAddress> addresses = Addresses.lookUp(bind).toListenOn(bind);
         if (addresses.isEmpty()) {
             throw new IOException("the cluster bus needs an address in bind");
         }

@@ -4,6 +4,7 @@ package dev.dunlin.node.cluster;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.node.loop.Dialer;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.base.secrets.NodeLogin;
@@ -90,7 +91,7 @@ public final class PeerCall extends SimpleChannelInboundHandler<ByteBuf> {
             int port,
             int timeoutMs,
             ChannelHandler handler) {
-        return new Bootstrap()
+        var bootstrap = new Bootstrap()
                 .group(loop.eventLoop())
                 .channelFactory(sockets)
                 .option(ChannelOption.TCP_NODELAY, true)
@@ -101,8 +102,8 @@ public final class PeerCall extends SimpleChannelInboundHandler<ByteBuf> {
                             protected void initChannel(Channel opened) {
                                 opened.pipeline().addLast(handler);
                             }
-                        })
-                .connect(host, port);
+                        });
+        return Dialer.connect(bootstrap, host, port);
     }
 
     @Override

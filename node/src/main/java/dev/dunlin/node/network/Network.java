@@ -32,6 +32,7 @@ public final class Network {
     private final BooleanSupplier needsNoPassword;
     private final NodeTls tls;
     private final BusGuard bus;
+    private final Addresses addresses;
     private volatile @Nullable InetAddress source;
 
     /// @param needsNoPassword whether the user `default` needs no password
@@ -51,18 +52,24 @@ public final class Network {
         this.tls = new NodeTls(loop, settings, background);
         this.bus = new BusGuard(loop, settings, tls, hasPassword, background);
         bus.tick(isProtected());
-        source = sourceOf(settings);
+        addresses = lookUpSource(settings);
+        source = sourceOf(settings, addresses);
         settings.onChange(this::changeSource, NetworkDirectives.BIND_SOURCE_ADDR);
     }
 
-    static @Nullable InetAddress sourceOf(Settings settings) throws IOException {
+    /// It blocks, so the loop must not call it.
+    static Addresses lookUpSource(Settings settings) {
+        return Addresses.lookUp(List.of(settings.get(NetworkDirectives.BIND_SOURCE_ADDR)));
+    }
+
+    static @Nullable InetAddress sourceOf(Settings settings, Addresses addresses) throws IOException {
         String name = settings.get(NetworkDirectives.BIND_SOURCE_ADDR);
-        return name.isEmpty() ? null : Addresses.own("bind-source-addr", name);
+        return name.isEmpty() ? null : addresses.own("bind-source-addr", name);
     }
 
     private void changeSource() {
         try {
-            source = sourceOf(settings);
+            source = sourceOf(settings, addresses);
         } catch (IOException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.relay;
 
+import dev.dunlin.node.loop.Dialer;
 import dev.dunlin.base.cluster.NodeId;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
@@ -48,7 +49,7 @@ final class RelayDialer extends ChannelInboundHandlerAdapter {
             int port,
             @Nullable NodeId myself,
             RandomGenerator random) {
-        ChannelFuture connecting = sockets.clone().handler(this).connect(ip, port);
+        ChannelFuture connecting = Dialer.connect(sockets.clone().handler(this), ip, port);
         channel = connecting.channel();
         connecting.addListener(_ -> {
             if (connecting.isSuccess()) {

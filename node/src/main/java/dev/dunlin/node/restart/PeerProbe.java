@@ -9,7 +9,6 @@ import dev.dunlin.node.cluster.PeerCall;
 import dev.dunlin.node.cluster.PeerCredentials;
 import dev.dunlin.node.loop.NodeLoop;
 import io.netty.channel.Channel;
-import io.netty.util.NetUtil;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,8 +44,7 @@ final class PeerProbe {
     /// @param replicationPort empty for a member of another shard
     void start(OptionalInt replicationPort) {
         String ip = peer.address().ip();
-        // Resolving a name would block the loop. The bus does not do it either.
-        if (NetUtil.createByteArrayFromIpAddressString(ip) == null) {
+        if (ip.isEmpty()) {
             end("its IP address is not known");
             return;
         }

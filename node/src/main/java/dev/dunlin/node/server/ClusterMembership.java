@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.clusterbus.transport.NameLookups;
+import dev.dunlin.node.cluster.AnnouncedIpRules;
+import java.util.List;
 import dev.dunlin.clusterbus.BusConfig;
 import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.engine.HostStatus;
@@ -20,7 +23,6 @@ import dev.dunlin.node.stored.ConfigurationSync;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -42,17 +44,15 @@ final class ClusterMembership implements AutoCloseable {
     private final Incarnation incarnation;
     private final ConfigurationSync configuration;
     private final LongSupplier stalledMs;
-    private final Executor background;
+    private final NameLookups names;
     private final UUID relayKey = UUID.randomUUID();
     private volatile @Nullable ClusterMember member;
 
     /// What [#close] must close. The loop learns of it later, and the node may have to stop before that. Guarded by `this`.
     private @Nullable ClusterMember started;
 
-    /// The value of `cluster-announce-ip`, and the address that it resolved to.
-    private String announced = "";
-
-    private String announcedIp = "";
+    private AnnouncedIpRules announced = new AnnouncedIpRules("", "", 0);
+    private int busPort;
 
     ClusterMembership(
             NodeLoop loop,
@@ -63,8 +63,7 @@ final class ClusterMembership implements AutoCloseable {
             ClusterOrders orders,
             Incarnation incarnation,
             ConfigurationSync configuration,
-            LongSupplier stalledMs,
-            Executor background) {
+            LongSupplier stalledMs) {
         this.stalledMs = stalledMs;
         this.loop = loop;
         this.settings = settings;
@@ -74,7 +73,7 @@ final class ClusterMembership implements AutoCloseable {
         this.orders = orders;
         this.incarnation = incarnation;
         this.configuration = configuration;
-        this.background = background;
+        this.names = new NameLookups(loop.eventLoop());
     }
 
     /// {@return the cluster member, or null before the node has joined; any thread}
@@ -93,15 +92,15 @@ final class ClusterMembership implements AutoCloseable {
         ClusterMember joined = start(config, status, incarnation.restore(loaded));
         loop.submit(() -> {
             member = joined;
-            announced = name;
-            announcedIp = ip;
+            announced = new AnnouncedIpRules(name, ip, loop.steadyMs());
+            busPort = config.busPort();
             configureRouting(joined);
             configuration.join(joined);
             guards.join(joined);
             orders.join(joined);
             loop.watchPauses(config.engine().leaseMs(), joined::wasFrozen);
             orders.report();
-            BusSettings.watch(settings, () -> configure(joined, config.busPort()));
+            BusSettings.watch(settings, () -> configure(joined));
         });
     }
 
@@ -131,9 +130,9 @@ final class ClusterMembership implements AutoCloseable {
     }
 
     /// CONFIG SET has changed something that the cluster's rules depend on.
-    private void configure(ClusterMember joined, int busPort) {
-        lookUpIfNew(() -> configure(joined, busPort));
-        EngineConfig changed = BusSettings.engine(settings, busPort, announcedIp, relayKey);
+    private void configure(ClusterMember joined) {
+        announced.configure(settings.get(Directives.CLUSTER_ANNOUNCE_IP), loop.steadyMs());
+        EngineConfig changed = BusSettings.engine(settings, busPort, announced.ip(), relayKey);
         configureRouting(joined);
         loop.watchPauses(changed.leaseMs(), joined::wasFrozen);
         joined.bus().configure(changed);
@@ -141,33 +140,26 @@ final class ClusterMembership implements AutoCloseable {
         joined.bus().linkSendBufferBytes(settings.get(Directives.CLUSTER_LINK_SENDBUF_LIMIT));
     }
 
-    /// Looks up a new name in the background, because the loop must not wait for it. Until then the
-    /// node announces its old address.
-    private void lookUpIfNew(Runnable onFound) {
-        String wanted = settings.get(Directives.CLUSTER_ANNOUNCE_IP);
-        if (wanted.equals(announced)) {
-            return;
+    /// Looks up the name in `cluster-announce-ip` when that is due. Called at each tick.
+    void followName() {
+        ClusterMember joined = member;
+        if (joined != null) {
+            announced
+                    .startLookup(loop.steadyMs())
+                    .ifPresent(name -> names.lookUp(name, ips -> loop.offer(() -> answered(joined, name, ips))));
         }
-        announced = wanted;
-        if (AnnouncedIp.isPlain(wanted)) {
-            announcedIp = wanted;
-            return;
-        }
-        background.execute(() -> {
-            try {
-                String ip = AnnouncedIp.ofSystem().find(wanted);
-                loop.offer(() -> {
-                    if (wanted.equals(announced)) {
-                        announcedIp = ip;
-                        onFound.run();
-                    }
-                });
-            } catch (IOException e) {
-                LOG.error(
-                        "cannot announce the new address, keeping the previous one reason=\"{}\"",
-                        e.getMessage());
+    }
+
+    private void answered(ClusterMember joined, String name, List<String> ips) {
+        switch (announced.answered(name, ips, loop.steadyMs())) {
+            case UNCHANGED -> {}
+            case MOVED -> {
+                LOG.info("announcing ip={} of name={}", announced.ip(), name);
+                configure(joined);
             }
-        });
+            case UNRESOLVED ->
+                    LOG.error("cannot announce the new address, keeping the previous one reason=\"{} has no usable address\"", name);
+        }
     }
 
     private void configureRouting(ClusterMember joined) {

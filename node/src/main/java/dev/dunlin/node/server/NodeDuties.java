@@ -51,6 +51,7 @@ final class NodeDuties {
                 .add("latency events", this::noteLatencies)
                 .add("the size of commits", parts.commitBatcher::tick)
                 .add("reports to the cluster", parts.clusterOrders::report)
+                .add("the announced name", parts.membership::followName)
                 .add("the age of the data", this::observeDataAge)
                 .add("state files", () -> parts.records.tick(parts.loop.steadyMs()))
                 .add("moves of keys", parts.migrator::tick)

@@ -346,8 +346,7 @@ final class NodeParts {
                         clusterOrders,
                         incarnation,
                         configurationSync,
-                        longScripts::stalledMs,
-                        background);
+                        longScripts::stalledMs);
         dataSet.watch(appendOnly, inSync);
 
         var barrier = new ReplyBarrier(guards, appendOnly, inSync, log::effectsOffset);

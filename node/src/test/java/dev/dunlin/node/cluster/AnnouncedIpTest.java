@@ -45,7 +45,7 @@ class AnnouncedIpTest {
     void givenANameThatComesLate_whenFound_thenItIsWaitedFor() throws Exception {
         assertThat(with("10.1.2.3", 55_000).find("shard-0-1")).isEqualTo("10.1.2.3");
         assertThat(nowMs).isEqualTo(55_000);
-        assertThat(with("fe80::1%1", 0).find("shard-0-1")).isEqualTo("fe80:0:0:0:0:0:0:1");
+        assertThat(with("fe80::1%1", 0).find("shard-0-1")).isEqualTo("fe80::1");
     }
 
     @Test

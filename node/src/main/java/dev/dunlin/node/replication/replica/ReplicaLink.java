@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication.replica;
 
+import dev.dunlin.node.loop.Dialer;
 import dev.dunlin.base.HeapBudget;
 import dev.dunlin.base.Invariant;
 import dev.dunlin.base.cluster.NodeId;
@@ -36,14 +37,10 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -185,27 +182,9 @@ public final class ReplicaLink extends ChannelInboundHandlerAdapter
 
     /// Opens the connection. A failure is reported to [Owner#onClosed].
     void connect(ChannelFactory<? extends Channel> channels, String primaryHost, int primaryPort) {
-        try {
-            host.background()
-                    .execute(() -> {
-                        Runnable next = resolved(channels, primaryHost, primaryPort);
-                        Failures.offer(loop, Failures.reported(next));
-                    });
-        } catch (RejectedExecutionException stopping) {
-            close("node is stopping: " + stopping.getMessage(), false);
-        }
-    }
-
-    /// Resolves the primary's name, which may take long. Called in the background.
-    ///
-    /// @return what to do next, on the loop
-    private Runnable resolved(
-            ChannelFactory<? extends Channel> channels, String primaryHost, int primaryPort) {
-        try {
-            var address = new InetSocketAddress(InetAddress.getByName(primaryHost), primaryPort);
-            return () -> open(channels, address);
-        } catch (UnknownHostException unknown) {
-            return () -> close("unknown host " + primaryHost, false);
+        // Later, because the owner does not expect a failure before this method returns.
+        if (!Failures.offer(loop, Failures.reported(() -> open(channels, primaryHost, primaryPort)))) {
+            close("node is stopping", false);
         }
     }
 
@@ -348,12 +327,11 @@ public final class ReplicaLink extends ChannelInboundHandlerAdapter
 
     // ---- Connection ----
 
-    private void open(ChannelFactory<? extends Channel> channels, InetSocketAddress address) {
+    private void open(ChannelFactory<? extends Channel> channels, String primaryHost, int primaryPort) {
         if (isClosed()) {
             return;
         }
-        ChannelFuture connecting =
-                new Bootstrap()
+        var bootstrap = new Bootstrap()
                         .group(loop)
                         .channelFactory(channels)
                         .option(ChannelOption.TCP_NODELAY, true)
@@ -361,8 +339,8 @@ public final class ReplicaLink extends ChannelInboundHandlerAdapter
                                 ChannelOption.CONNECT_TIMEOUT_MILLIS,
                                 (int) Math.min(config.timeoutMs(), CONNECT_MS_MAX))
                         .option(ChannelOption.RECVBUF_ALLOCATOR, new ReceiveBuffers())
-                        .handler(this)
-                        .connect(address);
+                        .handler(this);
+        ChannelFuture connecting = Dialer.connect(bootstrap, primaryHost, primaryPort);
         socket = new PeerSocket(connecting.channel());
         connecting.addListener(done -> {
             if (!done.isSuccess()) {
