@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.client;
 
-import dev.dunlin.node.loop.Addresses;
 import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.config.Directives;
@@ -68,7 +67,6 @@ public final class RespServer implements AutoCloseable {
     private final Admission admission;
     private final FileDescriptors descriptors;
     private final AcceptedOptions options;
-    private final Addresses addresses;
     private final Listeners listeners;
     private final ChannelGroup connections;
     private @Nullable UnixListener unix;
@@ -95,7 +93,6 @@ public final class RespServer implements AutoCloseable {
         this.admission = new Admission(settings, network, parts, descriptors);
         this.options =
                 new AcceptedOptions(transport, () -> settings.get(NetworkDirectives.TCP_KEEPALIVE));
-        this.addresses = Addresses.lookUp(settings.get(Directives.BIND));
         this.listeners =
                 new Listeners(
                         bootstrap(this::accept)
@@ -161,7 +158,7 @@ public final class RespServer implements AutoCloseable {
                             ? "tls-cluster needs a tls-port"
                             : "a node of a cluster needs a port, or a tls-port with tls-cluster yes");
         }
-        listeners.listen(addresses.toListenOn(settings.get(Directives.BIND)), ports);
+        listeners.listen(settings.get(Directives.BIND), ports);
         port = NetworkDirectives.mainPort(settings);
     }
 

@@ -60,7 +60,7 @@ public final class BusSettings {
                     "the cluster bus cannot have port " + busPort + "; set cluster-port");
         }
         List<String> bind = settings.get(Directives.BIND);
-        List<InetAddress> addresses = Addresses.lookUp(bind).toListenOn(bind);
+        List<InetAddress> addresses = Addresses.toListenOn(bind);
         if (addresses.isEmpty()) {
             throw new IOException("the cluster bus needs an address in bind");
         }

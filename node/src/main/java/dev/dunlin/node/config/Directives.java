@@ -33,7 +33,7 @@ public final class Directives {
     public static final Setting<Integer> PORT = NETWORK.mutable("port", integer(0, 65535), 6379,
             "port for clients without TLS; 0 for none");
     public static final Setting<List<String>> BIND = NETWORK.mutable("bind", words(), List.of("*", "-::*"),
-            "addresses to listen on; a `-` in front allows an address to be missing. Names are looked up only at the start. A change does not move the cluster bus or `http-port`");
+            "addresses to listen on; a `-` in front allows an address to be missing. A change does not move the cluster bus or `http-port`");
     public static final Setting<Integer> HTTP_PORT = NETWORK.fixed("http-port", integer(0, 65535), 0,
             "port for `/live`, `/ready`, `/active` and `/metrics` over HTTP; 0 for none");
     public static final Setting<Integer> HTTP_ACTIVE_PORT = NETWORK.fixed("http-active-port", integer(0, 65535), 0,

@@ -28,7 +28,7 @@ public final class NetworkDirectives {
     public static final Setting<Integer> TCP_KEEPALIVE = SOCKETS.mutable("tcp-keepalive", integer(0, MAX), 300,
             "seconds of silence after which the system checks whether a peer is still there; 0 for never");
     public static final Setting<String> BIND_SOURCE_ADDR = SOCKETS.mutable("bind-source-addr", text(), "",
-            "address from which the node connects to others; empty for the one that the system chooses. A name is looked up only at the start");
+            "address from which the node connects to others; empty for the one that the system chooses");
     public static final Setting<String> UNIX_SOCKET = SOCKETS.fixed("unixsocket", pathName(), "",
             "path of a Unix socket for clients; empty for none");
     public static final Setting<Integer> UNIX_SOCKET_PERM = SOCKETS.fixed("unixsocketperm", octal(0777), 0,

@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.loop;
 
-import java.net.UnknownHostException;
-import java.util.HashMap;
-import java.util.Map;
-import dev.dunlin.base.cluster.Hosts;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -16,35 +12,15 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the addresses of this machine that directives name.
-///
-/// Names are looked up only by [#lookUp], before the node's loop needs them, because CONFIG SET must not make the loop wait for DNS.
+/// Finds the addresses of this machine that directives name. Looking up a name may take a while.
 public final class Addresses {
-    private static final Map<String, String> WILDCARDS = Map.of("*", "0.0.0.0", "::*", "::");
-
-    private final Map<String, InetAddress> named = new HashMap<>(Map.of("localhost", InetAddress.getLoopbackAddress()));
-
     private Addresses() {}
-
-    /// {@return an instance that knows the names among these entries, besides `localhost`} It blocks, so the loop must not call it.
-    public static Addresses lookUp(List<String> entries) {
-        var addresses = new Addresses();
-        for (String entry : entries) {
-            String name = entry.startsWith("-") ? entry.substring(1) : entry;
-            try {
-                addresses.named.put(name, InetAddress.getByName(WILDCARDS.getOrDefault(name, name)));
-            } catch (UnknownHostException _) {
-                // Reported when the entry is used, unless it is optional.
-            }
-        }
-        return addresses;
-    }
 
     /// {@return the addresses to listen on}
     ///
     /// @param bind `*` stands for all IPv4 addresses and `::*` for all IPv6 addresses; one with `-` in front may be missing
     /// @throws IOException naming the entry that is not an address of this machine
-    public List<InetAddress> toListenOn(List<String> bind) throws IOException {
+    public static List<InetAddress> toListenOn(List<String> bind) throws IOException {
         Set<InetAddress> all = new LinkedHashSet<>();
         for (String entry : bind) {
             if (entry.startsWith("#")) {
@@ -73,9 +49,15 @@ public final class Addresses {
     /// {@return the address of `name`}
     ///
     /// @throws IOException if it is not one of this machine
-    public InetAddress own(String directive, String name) throws IOException {
+    public static InetAddress own(String directive, String name) throws IOException {
         try (var probe = new Socket()) {
-            InetAddress address = find(WILDCARDS.getOrDefault(name, name));
+            InetAddress address =
+                    InetAddress.getByName(
+                            switch (name) {
+                                case "*" -> "0.0.0.0";
+                                case "::*" -> "::";
+                                default -> name;
+                            });
             probe.bind(new InetSocketAddress(address, 0));
             return address;
         } catch (IOException e) {
@@ -84,14 +66,6 @@ public final class Addresses {
                             .formatted(directive, name, e.getMessage()),
                     e);
         }
-    }
-
-    private InetAddress find(String host) throws UnknownHostException {
-        InetAddress address = Hosts.isNumeric(host) ? InetAddress.getByName(host) : named.get(host);
-        if (address == null) {
-            throw new UnknownHostException("unknown host; names are looked up only when the node starts");
-        }
-        return address;
     }
 
     /// {@return whether a peer has come over the loopback interface}

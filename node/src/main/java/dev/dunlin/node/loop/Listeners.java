@@ -39,17 +39,18 @@ public final class Listeners implements AutoCloseable {
     public static Listeners open(ServerBootstrap bootstrap, List<String> bind, int port)
             throws IOException {
         var listeners = new Listeners(bootstrap, _ -> {});
-        listeners.listen(Addresses.lookUp(bind).toListenOn(bind), List.of(port));
+        listeners.listen(bind, List.of(port));
         return listeners;
     }
 
     /// Listens here and nowhere else from now on. Connections that were accepted before stay.
     ///
+    /// @param bind in the form of the directive
     /// @throws IOException naming the address that could not be bound; then nothing has changed
-    public void listen(List<InetAddress> hosts, List<Integer> ports) throws IOException {
+    public void listen(List<String> bind, List<Integer> ports) throws IOException {
         Map<InetSocketAddress, Channel> next = new LinkedHashMap<>();
         try {
-            for (InetAddress host : hosts) {
+            for (InetAddress host : Addresses.toListenOn(bind)) {
                 for (int port : ports) {
                     var address = new InetSocketAddress(host, port);
                     Channel open = channels.get(address);

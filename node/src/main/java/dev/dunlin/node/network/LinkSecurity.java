@@ -44,7 +44,7 @@ public final class LinkSecurity {
                         : null;
         Path file = BusGuard.secretFile(settings);
         secrets = file == null ? null : BusSecrets.read(file);
-        source = Network.sourceOf(settings, Network.lookUpSource(settings));
+        source = Network.sourceOf(settings);
     }
 
     /// {@return a socket for the bus port of another node}

@@ -32,7 +32,6 @@ public final class Network {
     private final BooleanSupplier needsNoPassword;
     private final NodeTls tls;
     private final BusGuard bus;
-    private final Addresses addresses;
     private volatile @Nullable InetAddress source;
 
     /// @param needsNoPassword whether the user `default` needs no password
@@ -52,24 +51,18 @@ public final class Network {
         this.tls = new NodeTls(loop, settings, background);
         this.bus = new BusGuard(loop, settings, tls, hasPassword, background);
         bus.tick(isProtected());
-        addresses = lookUpSource(settings);
-        source = sourceOf(settings, addresses);
+        source = sourceOf(settings);
         settings.onChange(this::changeSource, NetworkDirectives.BIND_SOURCE_ADDR);
     }
 
-    /// It blocks, so the loop must not call it.
-    static Addresses lookUpSource(Settings settings) {
-        return Addresses.lookUp(List.of(settings.get(NetworkDirectives.BIND_SOURCE_ADDR)));
-    }
-
-    static @Nullable InetAddress sourceOf(Settings settings, Addresses addresses) throws IOException {
+    static @Nullable InetAddress sourceOf(Settings settings) throws IOException {
         String name = settings.get(NetworkDirectives.BIND_SOURCE_ADDR);
-        return name.isEmpty() ? null : addresses.own("bind-source-addr", name);
+        return name.isEmpty() ? null : Addresses.own("bind-source-addr", name);
     }
 
     private void changeSource() {
         try {
-            source = sourceOf(settings, addresses);
+            source = sourceOf(settings);
         } catch (IOException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }

@@ -60,9 +60,6 @@ class SocketsTest {
                 assertThat(Programs.output("", "ss", "-tno", "sport", "=", node.port()))
                         .containsPattern("keepalive,\\d+sec");
                 assertThat(answers("127.0.0.2", node.port())).isTrue();
-                assertThat(admin.call("CONFIG", "SET", "bind", "localhost")).isEqualTo("+OK");
-                assertThat(admin.call("CONFIG", "SET", "bind-source-addr", "new.example"))
-                        .contains("names are looked up only when the node starts");
                 assertThat(admin.call("CONFIG", "SET", "bind", "127.0.0.1 -192.0.2.1"))
                         .isEqualTo("+OK");
                 assertThat(admin.call("CONFIG", "SET", "bind", "127.0.0.2 192.0.2.1"))
