@@ -87,7 +87,11 @@ public final class PlatformWatch implements AutoCloseable {
                 budget.resize(bytes);
             }
         }
-        OptionalLong counted = ofGroup.socketBytes();
+        // A group with a higher limit than the node's may be shared, and count others' sockets too.
+        OptionalLong counted =
+                ofGroup.bytes() == budget.rules().limitBytes()
+                        ? ofGroup.socketBytes()
+                        : OptionalLong.empty();
         budget.socketsTake(counted.isPresent() ? counted.getAsLong() : sockets.measure());
     }
 

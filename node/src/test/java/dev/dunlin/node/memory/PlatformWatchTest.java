@@ -63,6 +63,19 @@ class PlatformWatchTest {
     }
 
     @Test
+    void givenAGroupWithAHigherLimit_whenOtherProgramsFillItsSockets_thenTheyDoNotCount()
+            throws Exception {
+        write("sys/fs/cgroup/memory.max", 16_384 * MIB);
+        write("sys/fs/cgroup/memory.stat", "sock " + 900 * MIB);
+        try (var watch = watch()) {
+            watch.poll();
+            budget.tick();
+
+            assertThat(budget.usableBytes() / MIB).isEqualTo(1600);
+        }
+    }
+
+    @Test
     void givenARunningNode_whenItsPodShrinks_thenTheBudgetFollows() throws Exception {
         try (var watch = watch()) {
             write("sys/fs/cgroup/memory.max", 1024 * MIB);
