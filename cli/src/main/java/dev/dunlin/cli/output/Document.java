@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.google.protobuf.ByteString;
@@ -51,10 +52,12 @@ public final class Document {
                     case JSON ->
                             JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
                     case YAML ->
-                            YAMLMapper.builder()
-                                    .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
-                                    .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES)
-                                    .build();
+                            new YAMLMapper(
+                                    YAMLFactory.builder()
+                                            .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
+                                            .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES)
+                                            .stringQuotingChecker(new YamlQuoting())
+                                            .build());
                 };
         try {
             String text = mapper.writeValueAsString(document);
