@@ -306,7 +306,6 @@ def deleted_keys(book: Runbook) -> None:
         file, offset, _ = next(line for line in book.paste("copy").splitlines() if line.split("-")[-1] in mistake).split("-")
         book.set(FILE=file, OFFSET=offset)
         book.paste("merge")
-    book.paste("delete-again")
     cluster.read_back()
 
     client.delete(*missing)

@@ -5,6 +5,7 @@ import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.backup.load.model.CopyVerdict;
 import dev.dunlin.backup.load.model.KeyChanges;
+import dev.dunlin.backup.load.model.KeyFilter;
 import dev.dunlin.backup.load.model.LoadCounts;
 import dev.dunlin.backup.load.model.LoadOptions;
 import dev.dunlin.backup.run.BackupException;
@@ -19,7 +20,7 @@ import dev.dunlin.cli.command.options.NodeOptions;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.command.transfer.AcceptOptions;
 import dev.dunlin.cli.command.transfer.DataOptions;
-import dev.dunlin.cli.command.transfer.KeyPatterns;
+import dev.dunlin.cli.command.transfer.FilterOptions;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.data.LoadSource;
 import dev.dunlin.cli.data.Preview;
@@ -56,8 +57,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "merge brings back keys that were deleted on purpose since the copy was made, so",
-            "try it with --dry-run, and choose keys with --match. Like restore, it exits with",
-            "4 if an omission is known before, and with 5 if its copy is inexact.",
+            "try it with --dry-run, and choose keys with --match and --exclude. Like restore,",
+            "it exits with 4 if an omission is known before, and 5 if its copy is inexact.",
             "",
             "For list, the nodes' user needs +info +cluster|nodes +cluster|info. merge and",
             "delete also need +setaside, and merge needs the rights of restore.",
@@ -100,11 +101,7 @@ final class SetAsideCommand implements Callable<Integer> {
             description = "Its name. Without one, merge takes the memory of a lost node.")
     @Nullable String name;
 
-    @Option(
-            names = "--match",
-            paramLabel = "PATTERN",
-            description = "Merge only keys that match this pattern, as in SCAN.")
-    @Nullable String match;
+    @Mixin FilterOptions filter = new FilterOptions();
 
     @Option(
             names = "--replace",
@@ -148,13 +145,13 @@ final class SetAsideCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        boolean choosesKeys = match != null || replace || !accept.kinds().isEmpty();
+        boolean choosesKeys = filter.isGiven() || replace || !accept.kinds().isEmpty();
         require(
                 verb == Verb.merge || !(choosesKeys || fetchTo != null || file != null),
-                "only merge takes --match, --replace, --accept, --to and --file");
+                "only merge takes --match, --exclude, --replace, --accept, --to and --file");
         require(
                 fetchTo == null || !(choosesKeys || file != null),
-                "--to fetches a whole copy, so it takes no --match, --replace, --accept or --file");
+                "--to fetches a whole copy, so it takes no --match, --exclude, --replace, --accept or --file");
         require(verb != Verb.list || name == null, "list takes no copy");
         require(
                 verb != Verb.merge || (holder == null) != (file == null),
@@ -254,7 +251,7 @@ final class SetAsideCommand implements Callable<Integer> {
         source.warnOfEarlierMerge(copy);
         LoadSource described = describe(source, copy);
         Merged merged = merge(servers, fetched, described, run);
-        boolean whole = merged.passes && (match == null || match.equals("*"));
+        boolean whole = merged.passes && filter.takesAllKeys();
         if (!dryRun) {
             source.noteMerge(copy, whole);
         }
@@ -296,9 +293,10 @@ final class SetAsideCommand implements Callable<Integer> {
                                 replace ? LoadOptions.Existing.MERGE : LoadOptions.Existing.KEEP,
                                 skipMemoryCheck)
                         .accepting(accept.kinds());
-        // A pattern leaves the libraries out, so that --replace overwrites only keys.
-        if (match != null || replace) {
-            options = options.withKeys(KeyPatterns.parse(Objects.requireNonNullElse(match, "*")));
+        if (filter.isGiven() || replace) {
+            KeyFilter keys = Objects.requireNonNullElse(filter.filter(), KeyFilter.ALL);
+            // --replace overwrites only keys, and no libraries.
+            options = options.withKeys(replace ? keys.withoutFunctions() : keys);
         }
         var merge =
                 new CopyMerge(

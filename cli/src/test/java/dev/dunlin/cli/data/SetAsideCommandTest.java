@@ -101,6 +101,28 @@ class SetAsideCommandTest {
     }
 
     @Test
+    void givenPatternsAndExclusions_whenMerged_thenOnlyTheChosenKeysComeBack() throws Exception {
+        try (TestServers servers = TestServers.ofOneShard(temp)) {
+            loadLibrary(servers, "kept", 1);
+            servers.run("SET a1 1", "SET a2 1", "SET b 1", "SET c 1", "SETASIDE SAVE by-hand");
+            String[] merge = {
+                "set-aside", "merge", servers.address(), awaitCopy(servers, "by-hand"), "--yes"
+            };
+            servers.run("FLUSHALL", "FUNCTION FLUSH");
+            loadLibrary(servers, "kept", 2);
+
+            servers.clusterctl(0, merge, "--match=a*", "--match=b", "--exclude=a2");
+            assertThat(servers.run("KEYS *").lines()).containsExactlyInAnyOrder("a1", "b");
+
+            servers.clusterctl(0, merge, "--exclude=a*", "--replace");
+            assertThat(servers.run("KEYS *").lines()).containsExactlyInAnyOrder("a1", "b", "c");
+            assertThat(servers.run("FCALL kept 0")).isEqualTo("2");
+            assertThat(check(servers)).contains("Some of its keys were merged at");
+            servers.clusterctl(2, merge, "--exclude=a*", "--to", temp.resolve("fetched"));
+        }
+    }
+
+    @Test
     void givenACopyWithLibraries_whenMerged_thenTheMissingOnesAreAddedAndTheOthersStay()
             throws Exception {
         try (TestServers servers = TestServers.ofOneShard(temp)) {

@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Which keys `restore` and `import` take.
+/// Which keys `restore`, `import` and `set-aside merge` take.
 public final class FilterOptions {
     @Option(
             names = "--match",
@@ -29,6 +29,10 @@ public final class FilterOptions {
 
     public boolean isGiven() {
         return excludes() || !included.isEmpty();
+    }
+
+    public boolean takesAllKeys() {
+        return !excludes() && (included.isEmpty() || included.contains("*"));
     }
 
     /// {@return null for all keys}

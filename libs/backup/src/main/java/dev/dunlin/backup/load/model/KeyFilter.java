@@ -8,6 +8,8 @@ import java.util.List;
 /// @param included a key must match one of these; none for all keys
 /// @param excluded a key must match none of these
 public record KeyFilter(List<KeyPattern> included, List<KeyPattern> excluded) {
+    public static final KeyFilter ALL = new KeyFilter(List.of(), List.of());
+
     public static KeyFilter of(KeyPattern only) {
         return new KeyFilter(List.of(only), List.of());
     }

@@ -32,17 +32,9 @@ public record LoadOptions(
                 existing, database, keys, slots, accepted, skipMemoryCheck, true, newerVersions);
     }
 
-    /// {@return the same options for these keys only, and without functions}
-    public LoadOptions withKeys(KeyPattern only) {
+    public LoadOptions withKeys(KeyFilter only) {
         return new LoadOptions(
-                existing,
-                database,
-                KeyFilter.of(only),
-                slots,
-                accepted,
-                skipMemoryCheck,
-                dryRun,
-                newerVersions);
+                existing, database, only, slots, accepted, skipMemoryCheck, dryRun, newerVersions);
     }
 
     public LoadOptions accepting(Set<OmissionKind> kinds) {
