@@ -99,7 +99,7 @@ class SharedClusterTest {
         }
         assertThat(check(cluster))
                 .containsPattern("ACL_DENIALS +user jobs: its rules have denied KEYS 6 times")
-                .contains("call ACL LOG", "add +keys");
+                .contains("call ACL LOG", "KEYS is a dangerous command", "add +keys");
 
         setUser(cluster, "controlplane " + MINIMUM);
         Path password = Files.writeString(temp.resolve("password"), "secret");

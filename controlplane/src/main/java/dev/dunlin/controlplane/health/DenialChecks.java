@@ -64,7 +64,7 @@ final class DenialChecks {
                                 : ", most recently " + agoMs / 60_000 + " min ago"),
                 Remedy.clusterctl("call ACL LOG")
                         .noting(
-                                "this shows which clients were denied; if the application needs it, "
+                                "this shows which clients were denied; "
                                         + allow(byCommand.getFirst().getFirst())
                                         + "; "
                                         + commandName("user set")
@@ -79,9 +79,15 @@ final class DenialChecks {
     }
 
     private static String allow(RecentDenial denial) {
-        return isOfCommand(denial)
-                ? "add +" + denial.command() + " to the user's rules"
-                : "allow the user that " + denial.reason();
+        if (!isOfCommand(denial)) {
+            return "if the application needs it, allow the user that " + denial.reason();
+        }
+        String add = "add +" + denial.command() + " to the user's rules";
+        return denial.dangerous()
+                ? subject(denial)
+                        + " is a dangerous command (@dangerous), so the denial may have prevented harm: stop the client from sending it, and only if it is really needed, "
+                        + add
+                : "if the application needs it, " + add;
     }
 
     private static boolean isOfCommand(RecentDenial denial) {

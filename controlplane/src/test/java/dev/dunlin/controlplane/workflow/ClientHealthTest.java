@@ -122,6 +122,20 @@ class ClientHealthTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"flushall, command, true, true", "set, command, false, false", "sort, key, true, false"})
+    void givenADeniedCommand_whenAllowingItIsDangerous_thenTheAdviceSaysSo(
+            String command, String reason, boolean dangerous, boolean warns) throws Exception {
+        info(
+                7001,
+                "denial_0=user=app;command=%s;reason=%s;count=5;ago_ms=0;dangerous=%s"
+                        .formatted(command, reason, dangerous));
+
+        String note = problems().getFirst().remedy().note();
+
+        assertThat(note.contains("is a dangerous command")).as(note).isEqualTo(warns);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "used_memory=60000000, true",
         "used_memory=70000000, false",

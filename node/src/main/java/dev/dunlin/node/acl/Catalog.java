@@ -41,6 +41,12 @@ public final class Catalog {
                         || OF_NEWER_SERVERS.matcher(name).matches());
     }
 
+    boolean isDangerous(String command) {
+        var none = new BitSet();
+        return members.getOrDefault(command, none)
+                .intersects(members.getOrDefault("@dangerous", none));
+    }
+
     /// {@return the commands that a name in lower case stands for, which the caller must not change}
     BitSet commands(String name) throws RuleException {
         BitSet ids = name.equals("@all") ? all : members.get(name);

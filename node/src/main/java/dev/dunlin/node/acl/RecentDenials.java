@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.SequencedMap;
+import java.util.function.Predicate;
 
 /// Which commands were denied to which users lately.
 ///
@@ -46,7 +47,7 @@ final class RecentDenials {
     }
 
     /// {@return the latest first}
-    List<RecentDenial> list(long steadyMs) {
+    List<RecentDenial> list(long steadyMs, Predicate<String> isDangerous) {
         return entries.reversed().entrySet().stream()
                 .filter(entry -> !entry.getValue().hasEnded(steadyMs))
                 .map(entry ->
@@ -55,7 +56,8 @@ final class RecentDenials {
                                 entry.getKey().command,
                                 entry.getKey().reason.name().toLowerCase(Locale.ROOT),
                                 entry.getValue().count,
-                                steadyMs - entry.getValue().lastMs))
+                                steadyMs - entry.getValue().lastMs,
+                                isDangerous.test(entry.getKey().command)))
                 .toList();
     }
 }

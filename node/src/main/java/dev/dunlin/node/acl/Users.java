@@ -97,7 +97,7 @@ public final class Users {
 
     /// {@return what was denied lately under the present rules, the latest first}
     List<RecentDenial> recentDenials(long steadyMs) {
-        return denials.list(steadyMs);
+        return denials.list(steadyMs, catalog::isDangerous);
     }
 
     /// For CONFIG RESETSTAT.

@@ -20,11 +20,11 @@ class RecentDenialsTest {
         deny("keys", 0);
         deny("keys", KEPT_MS - 1);
 
-        assertThat(denials.list(KEPT_MS + 4))
-                .containsExactly(new RecentDenial("jobs", "keys", "command", 2, 5));
-        assertThat(denials.list(2 * KEPT_MS)).isEmpty();
+        assertThat(denials.list(KEPT_MS + 4, "keys"::equals))
+                .containsExactly(new RecentDenial("jobs", "keys", "command", 2, 5, true));
+        assertThat(denials.list(2 * KEPT_MS, "keys"::equals)).isEmpty();
         deny("keys", 2 * KEPT_MS);
-        assertThat(denials.list(2 * KEPT_MS)).extracting(RecentDenial::count).containsExactly(1L);
+        assertThat(denials.list(2 * KEPT_MS, "keys"::equals)).extracting(RecentDenial::count).containsExactly(1L);
     }
 
     @Test
@@ -34,8 +34,8 @@ class RecentDenialsTest {
             deny("keys", i);
         }
 
-        assertThat(denials.list(100))
+        assertThat(denials.list(100, "keys"::equals))
                 .hasSize(RecentDenials.ENTRIES_MAX)
-                .startsWith(new RecentDenial("jobs", "keys", "command", 100, 1));
+                .startsWith(new RecentDenial("jobs", "keys", "command", 100, 1, true));
     }
 }

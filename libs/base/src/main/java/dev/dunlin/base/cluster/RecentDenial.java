@@ -13,7 +13,9 @@ import java.util.Map;
 /// @param user one character for each byte
 /// @param reason what the user lacks: `command`, `key`, `channel` or `database`
 /// @param agoMs since the last time
-public record RecentDenial(String user, String command, String reason, long count, long agoMs) {
+/// @param dangerous whether the command is in the category `@dangerous`
+public record RecentDenial(
+        String user, String command, String reason, long count, long agoMs, boolean dangerous) {
     public static final String SECTION = "denials";
 
     /// A number follows.
@@ -32,7 +34,8 @@ public record RecentDenial(String user, String command, String reason, long coun
                                 fields.text("command"),
                                 fields.text("reason"),
                                 fields.number("count"),
-                                fields.number("ago_ms")));
+                                fields.number("ago_ms"),
+                                fields.optional("dangerous").map(Boolean::valueOf).orElse(false)));
     }
 
     public String encode() {
@@ -42,6 +45,7 @@ public record RecentDenial(String user, String command, String reason, long coun
                 .add("reason", reason)
                 .add("count", count)
                 .add("ago_ms", agoMs)
+                .add("dangerous", dangerous)
                 .encode();
     }
 }

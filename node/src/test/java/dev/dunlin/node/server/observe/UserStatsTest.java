@@ -137,9 +137,11 @@ class UserStatsTest {
                         RecentDenial::user,
                         RecentDenial::command,
                         RecentDenial::reason,
-                        RecentDenial::count)
+                        RecentDenial::count,
+                        RecentDenial::dangerous)
                 .containsExactlyInAnyOrder(
-                        tuple(APP, "keys", "command", 2L), tuple(APP, "get", "key", 2L));
+                        tuple(APP, "keys", "command", 2L, true),
+                        tuple(APP, "get", "key", 2L, false));
         admin.call("ACL", "SETUSER", APP, "+keys");
         assertThat(denials()).isEmpty();
         assertThat(counters().denials()).isEqualTo(4);
