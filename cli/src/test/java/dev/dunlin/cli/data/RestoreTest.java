@@ -336,4 +336,17 @@ class RestoreTest {
         assertThat(target.run("HPEXPIRETIME fields FIELDS 1 a")).isEqualTo("4000000000000");
         assertThat(target.each("FCALL", "seven", 0)).containsOnly("7");
     }
+
+    @Test
+    void givenABackupOfAStreamWithAnEmptyNode_whenRestoredIntoRedis_thenItIsAccepted()
+            throws Exception {
+        try (TestServers redis = TestServers.ofNewestRedis(temp)) {
+            redis.run("XADD s 1 f v", "XADD s 2 f v", "XDEL s 2", "XTRIM s MINID 2");
+            redis.clusterctl(0, "backup", temp.resolve("empty-node"));
+
+            redis.clusterctl(0, "restore", temp.resolve("empty-node"), "--flush", "--yes");
+
+            assertThat(redis.run("XADD s 2-* f v")).isEqualTo("2-1");
+        }
+    }
 }

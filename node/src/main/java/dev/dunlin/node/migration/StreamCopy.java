@@ -171,25 +171,17 @@ final class StreamCopy extends ValueCopy {
         if (!complete) {
             return false;
         }
-        // XGROUP limits a group's count to that of the stream, although a read can exceed that.
-        long highestCount =
-                groupCopies.keySet().stream()
-                        .mapToLong(groups::entriesRead)
-                        .reduce(stream.entriesAdded(), Math::max);
         slice.add(
                 SliceOperation.XSETID,
                 stream.lastId(reached),
                 "ENTRIESADDED",
-                highestCount,
+                stream.entriesAdded(),
                 "MAXDELETEDID",
                 stream.maxDeletedId(new StreamId()));
         for (GroupCopy group : groupCopies.values()) {
             if (!group.finish(slice)) {
                 return false;
             }
-        }
-        if (highestCount > stream.entriesAdded()) {
-            slice.add(SliceOperation.XSETID, reached, "ENTRIESADDED", stream.entriesAdded());
         }
         return !stream.idempotency().isUsed()
                 || readIdempotentIds(slice, StreamLayout.idempotency(stream.address()));

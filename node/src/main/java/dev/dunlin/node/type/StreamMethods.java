@@ -8,6 +8,7 @@ import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.StreamLayout;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.offheap.NodeChain;
 import dev.dunlin.store.value.Values;
 import dev.dunlin.store.value.stream.StreamCursor;
 import dev.dunlin.store.value.stream.StreamId;
@@ -52,16 +53,25 @@ enum StreamMethods implements TypeMethods<ValueSlice.OfStream> {
 
     @Override
     public void write(RdbOutput to, long entry) {
-        to.length(to.partCount(entry));
+        int first = NodeChain.first(Entry.value(entry));
+        to.length(to.partCount(entry) - (first != Allocator.NULL && isLeftOut(to, first) ? 1 : 0));
     }
 
     @Override
     public void writePart(RdbOutput to, long form, int part) {
+        if (isLeftOut(to, part)) {
+            return;
+        }
         long content = to.keyspace().chains().content(part);
         int bytes = to.keyspace().chains().bytes(part);
         to.string(content, StreamNode.ID_BYTES);
         LongConsumer listpack = target -> new StreamListpack().write(content, bytes, target);
         to.encoder().blob(to.out(), StreamListpack.bytes(content), listpack);
+    }
+
+    /// Redis 8.8 and later refuse a file with a node whose entries are all deleted. Only a stream's first node can be such a node.
+    private static boolean isLeftOut(RdbOutput to, int node) {
+        return StreamNode.live(to.keyspace().chains().content(node)) == 0;
     }
 
     @Override

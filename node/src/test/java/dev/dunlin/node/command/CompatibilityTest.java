@@ -206,6 +206,9 @@ class CompatibilityTest {
                     Map.entry(
                             "xadd",
                             "replicas get `XIDMPRECORD` in place of `IDMP`, and do not count duplicates; trimming with `DELREF` or `ACKED` raises `max-deleted-entry-id`"),
+                    Map.entry(
+                            "xsetid",
+                            "`ENTRIESADDED` also lowers a higher `entries-read` of a group, as in Redis 8.10; `XREADGROUP` stops counting at that limit too, so `lag` is never negative"),
                     Map.entry("vrange", "each call looks at every element of the set"),
                     Map.entry(
                             "unlink",

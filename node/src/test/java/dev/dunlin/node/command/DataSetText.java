@@ -125,8 +125,8 @@ public final class DataSetText {
                 : text;
     }
 
-    /// After a wrong ENTRIESREAD or ENTRIESADDED, a primary can count more entries as read than were added. A replica lowers that count, in Redis too.
-    private static String withPossibleCounts(String stream) {
+    /// After a wrong ENTRIESREAD or ENTRIESADDED, Redis and Valkey can count more entries as read than were added. Their copies lower that count.
+    static String withPossibleCounts(String stream) {
         Matcher added = Pattern.compile("\"entries-added\", :(\\d+)").matcher(stream);
         long readMax = added.find() ? Long.parseLong(added.group(1)) : Long.MAX_VALUE;
         return Pattern.compile("(?<=\"entries-read\", :)\\d+")

@@ -78,7 +78,7 @@ final class DifferentialRun {
         return differences.values();
     }
 
-    private static List<List<String>> batch(Family family, Random random, int size) {
+    private List<List<String>> batch(Family family, Random random, int size) {
         List<List<String>> batch = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             List<String> command = family.next(random);
@@ -87,7 +87,10 @@ final class DifferentialRun {
                 // them first.
                 batch.add(CommandGenerator.touchAllKeys());
             }
-            batch.add(command);
+            batch.addAll(
+                    peer.redis() >= 800
+                            ? StreamDifferences.withLimitedCounts(command)
+                            : List.of(command));
         }
         return batch;
     }

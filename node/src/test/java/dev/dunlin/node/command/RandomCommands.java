@@ -82,6 +82,8 @@ public final class RandomCommands {
                             .filter(command ->
                                     !LEFT_OUT.contains(command.getFirst())
                                             && !isLoggedUnusably(command))
+                            .map(StreamDifferences::withLimitedCounts)
+                            .flatMap(List::stream)
                             .toList();
             server.sendAll(commands);
             for (int i = 0; i < commands.size(); i++) {

@@ -20,7 +20,36 @@ final class StreamDifferences {
 
     private static final long CLOCK_MS = 2000;
 
+    private static final String LIMIT_COUNTS =
+            """
+            local function field(map, name)
+              for i = 1, #map, 2 do if map[i] == name then return map[i + 1] end end
+            end
+            for _, key in ipairs(ARGV) do
+              if redis.call('TYPE', key).ok == 'stream' then
+                local added = field(redis.call('XINFO', 'STREAM', key), 'entries-added')
+                for _, group in ipairs(redis.call('XINFO', 'GROUPS', key)) do
+                  if (field(group, 'entries-read') or 0) > added then
+                    redis.call('XGROUP', 'SETID', key, field(group, 'name'), field(group, 'last-delivered-id'), 'ENTRIESREAD', string.format('%.0f', added))
+                  end
+                end
+              end
+            end
+            """;
+
     private StreamDifferences() {}
+
+    /// {@return the command, and if needed a second one that lowers `entries-read` to `entries-added` in its streams}
+    ///
+    /// Redis 8.8 and Valkey can leave a higher count, and Dunlin cannot. With the second command, the counts must be equal.
+    static List<List<String>> withLimitedCounts(List<String> command) {
+        if (!command.getFirst().matches("XSETID|XREADGROUP|XGROUP")) {
+            return List.of(command);
+        }
+        List<String> script = new ArrayList<>(List.of("EVAL", LIMIT_COUNTS, "0"));
+        script.addAll(command);
+        return List.of(command, script);
+    }
 
     /// {@return whether two replies to one command are equal, apart from known differences}
     static boolean acceptable(List<String> command, Reply ours, Reply theirs) {
@@ -85,7 +114,13 @@ final class StreamDifferences {
     ///
     /// A group that is before the first entry has the stream's length as its `lag`. In 7.0 the trimmed entries count as well.
     static boolean sameCopy(Reply left, Reply right) {
-        return sameInfo(withoutLagAfterTrim(left), withoutLagAfterTrim(right));
+        return asCopied(left).equals(asCopied(right));
+    }
+
+    /// A node copies neither an empty node nor a negative lag, because later releases of Redis refuse them.
+    private static String asCopied(Reply stream) {
+        return DataSetText.withPossibleCounts(
+                plain(without(withoutLagAfterTrim(stream), Set.of("radix-tree-keys"))).toString());
     }
 
     private static Reply withoutLagAfterTrim(Reply stream) {

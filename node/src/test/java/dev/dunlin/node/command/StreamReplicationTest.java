@@ -117,7 +117,10 @@ class StreamReplicationTest extends ReplicationContract {
         }
         for (String key : KEYS) {
             if (theirs.call("TYPE", key).text().equals("stream")) {
-                assertThat(nodes(ours, key)).as("-Dseed=%d", SEED).isEqualTo(nodes(theirs, key));
+                List<String> expected = nodes(theirs, key);
+                // A node leaves out a listpack whose first element counts 0 entries.
+                expected.removeIf(node -> node.matches("\\S+ .{12}00.*"));
+                assertThat(nodes(ours, key)).as("-Dseed=%d", SEED).isEqualTo(expected);
             }
         }
     }

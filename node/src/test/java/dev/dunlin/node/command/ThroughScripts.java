@@ -25,7 +25,7 @@ record ThroughScripts(DifferentialRun.Server server, Peer peer) implements Diffe
 
     /// They prepare the servers for a comparison, and scripts may not send them.
     private static final Set<String> NOT_IN_SCRIPTS =
-            Set.of("CONFIG", "DEBUG", "DISCARD", "SELECT", "UNWATCH");
+            Set.of("CONFIG", "DEBUG", "DISCARD", "EVAL", "SELECT", "UNWATCH");
 
     /// Known differences of the first two can be told only while a reply is as the server sent it. For the others it is chance in
     /// which order a script sees their names.

@@ -69,6 +69,10 @@ final class SeriesRun implements AutoCloseable {
             case Step.Migrate how -> migrate(how);
             case Step.Background work -> start(work);
             case Step.Compare copy -> compare(copy);
+            case Step.Check(Consumer<Shard> check) -> {
+                pause();
+                check.accept(nodes.owner());
+            }
             case Step.Plant(Consumer<Shard> bug) -> bug.accept(nodes.owner());
         }
     }

@@ -94,6 +94,9 @@ sealed interface Step {
         RELOAD
     }
 
+    /// A check of a test's own. Nothing else changes the data meanwhile.
+    record Check(Consumer<Shard> check) implements Step {}
+
     /// A bug that a test of the checks plants.
     record Plant(Consumer<Shard> bug) implements Step {}
 }

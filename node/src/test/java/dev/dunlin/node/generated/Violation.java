@@ -21,6 +21,7 @@ final class Violation extends AssertionError {
         RELOAD,
         SNAPSHOT,
         MIGRATION,
+        REDIS_LOAD,
         UNCOMMITTED_READ;
 
         boolean loads() {

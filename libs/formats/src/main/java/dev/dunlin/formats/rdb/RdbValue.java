@@ -482,6 +482,11 @@ public sealed interface RdbValue
             return reader.type();
         }
 
+        /// {@return whether the bytes so far had an empty node or a negative lag, which Redis 8.10 does not load}
+        public boolean isRefusedByRedis() {
+            return reader.isRefusedByRedis();
+        }
+
         /// {@return the next part, which was checked, or null after the last}
         public @Nullable StreamPart next() throws IOException {
             return reader.next();

@@ -48,6 +48,8 @@ final class StreamReader {
     private boolean hasNode;
 
     private long entries;
+    private long entriesAdded;
+    private boolean refusedByRedis;
 
     private byte[] group = {};
     private byte[] consumer = {};
@@ -66,6 +68,10 @@ final class StreamReader {
 
     RdbType type() {
         return type;
+    }
+
+    boolean isRefusedByRedis() {
+        return refusedByRedis;
     }
 
     /// {@return the next part, or null after the last}
@@ -92,7 +98,8 @@ final class StreamReader {
                 phase = Phase.FACTS;
             }
             case FACTS -> {
-                StreamPart facts = order.checked(facts());
+                StreamPart.Facts facts = order.checked(facts());
+                entriesAdded = facts.entriesAdded();
                 groupsLeft = decoder.readCount("consumer groups", 1);
                 phase = Phase.GROUPS;
                 return facts;
@@ -180,7 +187,9 @@ final class StreamReader {
         hasNode = true;
         order.node(ms, seq);
         Blob listpack = decoder.readBlob();
-        entries += new StreamNodeCheck(decoder).liveEntries(listpack, order);
+        long live = new StreamNodeCheck(decoder).liveEntries(listpack, order);
+        entries += live;
+        refusedByRedis |= live == 0;
         return new StreamPart.Node(ms, seq, listpack);
     }
 
@@ -237,7 +246,10 @@ final class StreamReader {
         long lastMs = decoder.readNumber();
         long lastSeq = decoder.readNumber();
         boolean complete = type != RdbType.STREAM;
-        long entriesRead = complete ? counter(UNKNOWN) : UNKNOWN;
+        // Redis 8.8 and releases up to 1.3.0 can store a higher count, which is a negative lag.
+        long stated = complete ? counter(UNKNOWN) : UNKNOWN;
+        long entriesRead = Math.min(stated, entriesAdded);
+        refusedByRedis |= stated > entriesAdded;
         pendingLeft = decoder.readCount("pending entries", ID_BYTES);
         pendingIds.clear();
         return new StreamPart.Group(group, lastMs, lastSeq, complete, entriesRead);

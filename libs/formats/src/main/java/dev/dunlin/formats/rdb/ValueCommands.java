@@ -43,7 +43,6 @@ public final class ValueCommands {
     private long placeholderCount;
 
     /// What the target counts as added, including the placeholders.
-    private long entriesAdded;
 
     private StreamPart.@Nullable Facts streamFacts;
     private boolean inexact;
@@ -248,7 +247,7 @@ public final class ValueCommands {
             command("XADD", key, "MAXLEN", 0, "0-1", "x", "y");
         }
         // XSETID refuses a count below the length.
-        entriesAdded =
+        long entriesAdded =
                 placeholderCount == 0
                         ? facts.entriesAdded()
                         : Math.max(facts.entriesAdded(), facts.length() + placeholderCount);
@@ -286,17 +285,7 @@ public final class ValueCommands {
             command("XGROUP", "CREATE", key, group.name(), id);
             return;
         }
-        StreamPart.Facts facts = Objects.requireNonNull(streamFacts);
-        String last = id(facts.lastMs(), facts.lastSeq());
-        // XGROUP limits the count to that of the stream, although a read can exceed that.
-        boolean ahead = group.entriesRead() > entriesAdded;
-        if (ahead) {
-            command("XSETID", key, last, "ENTRIESADDED", group.entriesRead());
-        }
         command("XGROUP", "CREATE", key, group.name(), id, "ENTRIESREAD", group.entriesRead());
-        if (ahead) {
-            command("XSETID", key, last, "ENTRIESADDED", entriesAdded);
-        }
     }
 
     /// {@return whether the target may have no entry with this id}

@@ -16,6 +16,7 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.Handler;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.link.ClientLink;
 import dev.dunlin.node.command.table.Command;
@@ -23,8 +24,10 @@ import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.type.RepairLog;
 import dev.dunlin.store.value.stream.StreamCursor;
+import dev.dunlin.store.value.stream.StreamGroups;
 import dev.dunlin.store.value.stream.StreamId;
 import dev.dunlin.store.value.stream.StreamValue;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: handlers run on the node's loop and never block.
 public final class StreamCommands {
+    /// What a logged XGROUP SETID takes in the Java heap, besides its key and the group's name.
+    private static final int LOGGED_GROUP_BYTES = 256;
+
     /// {@return the family's rows, fresh for each node because a row counts its calls}
     // spotless:off
     public static List<Command> table() { var options = new StreamTrim(); return List.of(
@@ -304,16 +310,46 @@ public final class StreamCommands {
                 added = stream.length();
             }
         }
-        stream.setLastId(id);
         if (added != -1) {
+            limitEntriesRead(ctx, args, stream, added);
             stream.entriesAdded(added);
         }
+        stream.setLastId(id);
         if (!maxDeleted.isMin()) {
             stream.setMaxDeletedId(maxDeleted);
         }
         ctx.changed();
         ctx.listeners().emit("xsetid", args, 1);
         reply.ok();
+    }
+
+    /// Lowers the counts of groups that have read more than `added`, as Redis 8.10 does. Older replicas do not, so they are sent the
+    /// result. It can refuse the command, so nothing may have changed before.
+    private static void limitEntriesRead(
+            CommandContext ctx, Args args, StreamValue stream, long added) {
+        if (added >= stream.entriesAdded()) {
+            return;
+        }
+        StreamGroups groups = stream.groups();
+        int[] ahead =
+                Arrays.stream(groups.sorted())
+                        .filter(group -> groups.entriesRead(group) > added)
+                        .toArray();
+        byte[] key = args.copy(1);
+        if (ahead.length > 0 && ctx.effects().listening()) {
+            HeapRoom.require(
+                    Arrays.stream(ahead)
+                            .mapToLong(group -> LOGGED_GROUP_BYTES + (long) groups.nameBytes(group))
+                            .sum());
+            ctx.effects().instead(args.copyAll());
+        }
+        for (int group : ahead) {
+            groups.entriesRead(group, added);
+            if (ctx.effects().listening()) {
+                byte[] name = HeapRoom.copy(groups.nameAddress(group), groups.nameBytes(group));
+                StreamEffects.groupAdvanced(ctx, stream, key, name, group);
+            }
+        }
     }
 
     /// Releases up to 1.1.0 rewrote an inconsistent stream as commands with the same contradictions.

@@ -93,11 +93,6 @@ final class StreamEffects {
             CommandContext ctx, StreamValue stream, byte[] key, byte[] groupName, int group) {
         if (ctx.effects().listening()) {
             StreamGroups groups = stream.groups();
-            // XGROUP limits the count to that of the stream, although a read can exceed that.
-            boolean ahead = groups.entriesRead(group) > stream.entriesAdded();
-            if (ahead) {
-                entriesAdded(ctx, stream, key, groups.entriesRead(group));
-            }
             ctx.effects()
                     .instead(
                             XGROUP,
@@ -107,9 +102,6 @@ final class StreamEffects {
                             bytes(groups.lastId(group, new StreamId()).toString()),
                             ENTRIES_READ,
                             bytes(Long.toString(groups.entriesRead(group))));
-            if (ahead) {
-                entriesAdded(ctx, stream, key, stream.entriesAdded());
-            }
         }
     }
 
@@ -121,17 +113,6 @@ final class StreamEffects {
                         args.copy(key),
                         args.copy(group),
                         args.copy(consumer));
-    }
-
-    private static void entriesAdded(
-            CommandContext ctx, StreamValue stream, byte[] key, long entries) {
-        ctx.effects()
-                .instead(
-                        bytes("XSETID"),
-                        key,
-                        bytes(stream.lastId(new StreamId()).toString()),
-                        bytes("ENTRIESADDED"),
-                        bytes(Long.toString(entries)));
     }
 
     private static byte[] bytes(String text) {

@@ -495,7 +495,8 @@ public final class StreamReadCommands {
                 stream.startsAfter(last.ms(), last.seq())
                         || stream.mayHaveDeletedFrom(last.ms(), last.seq());
         if (read != StreamGroups.UNKNOWN && !maySkip) {
-            groups.entriesRead(group, Math.min(read, Long.MAX_VALUE - 1) + 1);
+            // After a wrong ENTRIESREAD or ENTRIESADDED, the count may be at its limit already.
+            groups.entriesRead(group, Math.min(read, stream.entriesAdded() - 1) + 1);
         } else if (stream.entriesAdded() > 0) {
             groups.entriesRead(group, stream.entriesUpTo(id.ms(), id.seq()));
         }

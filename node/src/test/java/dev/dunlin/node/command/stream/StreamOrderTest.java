@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.stream;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.command.CommandHarness;
 import dev.dunlin.node.command.Reply;
 import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.command.sketch.Payloads;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
@@ -104,18 +106,51 @@ class StreamOrderTest {
                         "0: XGROUP CREATE k late 0");
     }
 
+    private long entriesRead(String key) {
+        List<Reply> group = call("XINFO GROUPS " + key).elements().getFirst().elements();
+        return group.get(group.stream().map(Reply::string).toList().indexOf("entries-read") + 1)
+                .integer();
+    }
+
     @Test
-    void givenAGroupThatHasReadMoreThanWasAdded_whenTheLogIsReplayed_thenItsCountIsTheSame() {
+    void givenAGroupThatHasCountedAllEntries_whenItReadsAnother_thenItsCountStays() {
         call("XADD k 1 f v");
         call("XADD k 2 f v");
         call("XGROUP CREATE k g 1 ENTRIESREAD 2");
         call("XREADGROUP GROUP g c STREAMS k >");
-        Reply groups = call("XINFO GROUPS k");
-        List<String> log = harness.takeLog();
-        call("DEL k");
-        client.fromPrimary(true);
-        log.forEach(line -> call(line.replace("0: ", "")));
-        assertThat(call("XINFO GROUPS k")).isEqualTo(groups);
+        assertThat(entriesRead("k")).isEqualTo(2);
+    }
+
+    @Test
+    void givenGroups_whenFewerEntriesCountAsAdded_thenHigherCountsAreLoweredAlsoInTheLog() {
+        call("XADD k 9 f v");
+        call("XSETID k 9 ENTRIESADDED 6");
+        call("XGROUP CREATE k ahead 9 ENTRIESREAD 6");
+        call("XGROUP CREATE k behind 0 ENTRIESREAD 1");
+        call("XGROUP CREATE k unknown 0");
+        harness.takeLog();
+
+        assertThat(call("XSETID k 9 ENTRIESADDED 2").string()).isEqualTo("OK");
+
+        assertThat(entriesRead("k")).isEqualTo(2);
+        assertThat(harness.takeLog())
+                .containsSubsequence(
+                        "0: XSETID k 9 ENTRIESADDED 2", "0: XGROUP SETID k ahead 9-0 ENTRIESREAD 2")
+                .noneMatch(line -> line.contains("behind") || line.contains("unknown"));
+    }
+
+    @Test
+    void givenAnEmptyNodeAndANegativeLagOfRelease130_whenRestored_thenBothAreGone() {
+        // XADD k 1 to 6; XGROUP CREATE k g 0; XREADGROUP GROUP g c NOACK STREAMS k >; XDEL k 6;
+        // XTRIM k MINID 6; XSETID k 6 ENTRIESADDED 2
+        String hex =
+                "13011000000000000000010000000000000000c337405413540000002300000106010101816602000103010020010381760204200a0001e0010a0002e0010a4022a0200004e001150005c00a00ff000600000006000201016706000600010163912718f9a2010000000a007645746e247f8084";
+        String payload = new String(HexFormat.of().parseHex(hex), ISO_8859_1);
+
+        assertThat(restore("RESTORE", payload).string()).isEqualTo("OK");
+
+        assertThat(entriesRead("copy")).isEqualTo(2);
+        assertThat(call("XINFO STREAM copy").toString()).contains("\"radix-tree-keys\", :0");
     }
 
     @Test

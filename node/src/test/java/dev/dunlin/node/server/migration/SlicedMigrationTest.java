@@ -150,7 +150,7 @@ class SlicedMigrationTest {
         String added = line(source(), "XADD {b} IDMP p once * f v");
         line(source(), "XNACK {b} g FAIL IDS 3 9 20000 5");
         line(source(), "XTRIM {b} MAXLEN 0");
-        // The group has now read more entries than were added.
+        // This lowers the count of the group too.
         line(source(), "XSETID {b} " + added.substring(1) + " ENTRIESADDED 5");
         String dump = line(source(), "DUMP {b}");
 

@@ -166,7 +166,8 @@ public final class ValueRebuild {
                 byte[] payload = payload(key, reader);
 
                 if (reader.hasRepaired()
-                        || fits(RESTORE_WORDS_BYTES + key.length + payload.length)) {
+                        || (!parts.isRefusedByRedis()
+                                && fits(RESTORE_WORDS_BYTES + key.length + payload.length))) {
                     restore(key, payload, reader);
                     return;
                 }

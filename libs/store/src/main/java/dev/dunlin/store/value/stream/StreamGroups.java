@@ -28,7 +28,7 @@ public final class StreamGroups {
     /// How many entries a group has read, when that is not known.
     public static final long UNKNOWN = -1;
 
-    /// How many entries a group still has to read, when that is not known. Not -1, because a known number can be negative too.
+    /// How many entries a group still has to read, when that is not known.
     public static final long UNKNOWN_LAG = Long.MIN_VALUE;
 
     /// The active time of a consumer that has never been active.
@@ -285,7 +285,8 @@ public final class StreamGroups {
         Memory.putLong(at + StreamLayout.SEQUENCE, id.seq());
     }
 
-    /// {@return how many entries the group has read, or [#UNKNOWN]}
+    /// {@return how many entries the group has read, or [#UNKNOWN]} It is never more than were added, because Redis 8.10
+    /// refuses a file with such a count.
     public long entriesRead(int group) {
         return Memory.getLong(value(group) + StreamLayout.ENTRIES_READ);
     }

@@ -67,7 +67,7 @@ public final class StreamNode {
     }
 
     /// {@return how many entries are not deleted}
-    static int live(long content) {
+    public static int live(long content) {
         return Memory.getInt(content + LIVE);
     }
 

@@ -224,7 +224,8 @@ final class StreamNodes {
         return Allocator.NULL;
     }
 
-    /// Deletes entries from the start of a node. The node stays, even if no entry is left.
+    /// Deletes entries from the start of a node. The node stays even if no entry is left, as in Redis 8.8, so that later entries
+    /// get into the same nodes as there.
     ///
     /// @param entries how many to delete at most
     /// @param before only entries before this id are deleted

@@ -39,7 +39,7 @@ final class StreamOrder {
         this.nodes = nodes;
     }
 
-    /// Adds the entries of a node from a file, except those whose ids the stream already has.
+    /// Adds the entries of a node from a file, except those whose ids the stream already has. A node without any is dropped.
     ///
     /// @return how many were added
     long load(long stream, long ms, long seq, Blob listpack) {
@@ -56,7 +56,7 @@ final class StreamOrder {
                             return made;
                         });
         int last = NodeChain.last(stream);
-        if (listpacks.wasRegular() && endsBefore(last, ms, seq)) {
+        if (listpacks.wasRegular() && nodes.live(node) > 0 && endsBefore(last, ms, seq)) {
             return nodes.live(nodes.insert(stream, last, node));
         }
         long added = merge(stream, chains.content(node), chains.bytes(node));
