@@ -1,7 +1,7 @@
 apiVersion: clusterctl.dunlin.dev/v1
 kind: ClusterStatus
 metadata:
-  fingerprint: 0123456789ab
+  fingerprint: "0123456789ab"
 status:
   healthy: true
   health: degraded
@@ -10,27 +10,27 @@ status:
   openSlots: 0
   currentEpoch: 6
   nodes:
-  - id: 1111111111111111111111111111111111111111
-    address: 127.0.0.1:7001
+  - id: "1111111111111111111111111111111111111111"
+    address: "127.0.0.1:7001"
     role: primary
     health: online
-    slots: 0-16382 16383
+    slots: "0-16382 16383"
     slotCount: 16384
     configEpoch: 1
     keys: 12
     usedMemoryBytes: 1572864
-    version: 7.0.15
+    version: "7.0.15"
     maxMemoryBytes: 1073741824
     maxMemoryPolicy: allkeys-lru
     evictedKeys: 7
-  - id: 2222222222222222222222222222222222222222
-    address: 127.0.0.1:7004
+  - id: "2222222222222222222222222222222222222222"
+    address: "127.0.0.1:7004"
     role: replica
     health: unreachable
     slots: ""
     slotCount: 0
     configEpoch: 1
-    primary: 1111111111111111111111111111111111111111
+    primary: "1111111111111111111111111111111111111111"
   findings:
   - id: NODE_UNREACHABLE
     severity: warn
