@@ -5,9 +5,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.google.protobuf.ByteString;
 import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.cli.base.ClusterLabel;
@@ -51,13 +48,7 @@ public final class Document {
                     case TABLE -> throw new IllegalArgumentException("a table is not a document");
                     case JSON ->
                             JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
-                    case YAML ->
-                            new YAMLMapper(
-                                    YAMLFactory.builder()
-                                            .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
-                                            .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES)
-                                            .stringQuotingChecker(new YamlQuoting())
-                                            .build());
+                    case YAML -> YamlQuoting.mapper();
                 };
         try {
             String text = mapper.writeValueAsString(document);

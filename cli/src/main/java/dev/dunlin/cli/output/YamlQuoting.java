@@ -1,7 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.output;
 
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
+import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator.Feature;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.fasterxml.jackson.dataformat.yaml.util.StringQuotingChecker;
+import java.io.IOException;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
@@ -10,6 +20,27 @@ import java.util.regex.Pattern;
 final class YamlQuoting extends StringQuotingChecker.Default {
     private static final long serialVersionUID = 1;
     private static final Pattern LETTER = Pattern.compile("[A-Za-z]");
+
+    /// Jackson would write several lines as a block, which does not preserve all kinds of line breaks.
+    private static final class QuotedLines extends JsonSerializer<String> {
+        @Override
+        public void serialize(String text, JsonGenerator out, SerializerProvider provider)
+                throws IOException {
+            ((YAMLGenerator) out).configure(Feature.MINIMIZE_QUOTES, !text.contains("\n"));
+            out.writeString(text);
+        }
+    }
+
+    static ObjectMapper mapper() {
+        YAMLFactory factory =
+                YAMLFactory.builder()
+                        .disable(Feature.WRITE_DOC_START_MARKER)
+                        .enable(Feature.MINIMIZE_QUOTES)
+                        .stringQuotingChecker(new YamlQuoting())
+                        .build();
+        return new YAMLMapper(factory)
+                .registerModule(new SimpleModule().addSerializer(String.class, new QuotedLines()));
+    }
 
     @Override
     public boolean needToQuoteName(String name) {
