@@ -65,7 +65,7 @@ class RedisLoadsTest {
     }
 
     @Test
-    void givenStreamsWithAnEmptyNodeOrTooHighCounts_whenRedisLoadsThem_thenItRefusesNothing() {
+    void givenCommandsThatCouldLeaveImpossibleValues_whenRedisLoadsThem_thenItRefusesNothing() {
         List<Step> steps =
                 new ArrayList<>(List.of(new Step.Configure("stream-node-max-entries", "3")));
         """
@@ -73,11 +73,12 @@ class RedisLoadsTest {
         XADD first 1 f v; XADD first 2 f v; XADD first 3 f v; XADD first 4 f v; XDEL first 3; XTRIM first MINID 3
         XADD set 1 f v; XADD set 2 f v; XGROUP CREATE set g 2 ENTRIESREAD 2; XTRIM set MAXLEN 1; XSETID set 2 ENTRIESADDED 1
         XADD read 1 f v; XADD read 2 f v; XGROUP CREATE read g 1 ENTRIESREAD 2; XREADGROUP GROUP g c STREAMS read >
+        VADD enlarged REDUCE 3 VALUES 2 1 2 e
         """
                 .lines()
                 .flatMap(line -> List.of(line.split("; ", -1)).stream())
                 .forEach(command -> steps.add(Step.Send.of(List.of(command.split(" ", -1)))));
-        run("streams", steps);
+        run("fixed commands", steps);
     }
 
     private void run(String name, List<Step> steps) {

@@ -15,7 +15,7 @@ import dev.dunlin.node.resp.RespError;
 /// @param end the argument behind it
 @SuppressWarnings("ArrayRecordComponent") // It is handed over: nobody else keeps it.
 record InputVector(float[] components, int reduceTo, int end) {
-    private static final RespError INVALID = RespError.of("ERR invalid vector specification");
+    static final RespError INVALID = RespError.of("ERR invalid vector specification");
 
     /// Reads `[REDUCE dimension]` and a vector.
     static InputVector reducible(Args args, int from) {

@@ -174,6 +174,8 @@ public final class VectorSetCommands {
         int dimension = vector.components().length;
         int reduceTo = vector.reduceTo();
         check(4L * dimension * reduceTo <= MATRIX_BYTES_MAX, TOO_LARGE_TO_REDUCE);
+        // Redis 8.8 cannot load a set that enlarges its vectors. Older logs may still create one.
+        check(reduceTo <= dimension || ctx.client().fromPrimary(), InputVector.INVALID);
         VectorSetValue set =
                 ctx.values()
                         .vectorSets()
