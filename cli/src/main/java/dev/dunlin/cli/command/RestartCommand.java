@@ -16,6 +16,7 @@ import dev.dunlin.cli.command.session.ChangeFlow;
 import dev.dunlin.cli.command.session.LocalNodes;
 import dev.dunlin.cli.command.session.NodeRestarts;
 import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.command.session.UpgradeGuard;
 import dev.dunlin.cli.output.OutputFormat;
 import dev.dunlin.cli.output.Table;
 import dev.dunlin.cli.output.Words;
@@ -109,6 +110,7 @@ final class RestartCommand implements Callable<Integer> {
         }
         try (Connection connection = session.connect(common)) {
             ClusterStatus before = status(connection);
+            UpgradeGuard.check(before.getNodesList());
             var restarted = new ArrayList<String>();
             var restarts =
                     new NodeRestarts(session, new LocalNodes(session, common), node, command);

@@ -20,6 +20,7 @@ import dev.dunlin.cli.command.options.NodeOptions;
 import dev.dunlin.cli.command.options.PasswordOptions;
 import dev.dunlin.cli.command.options.WarmUpOptions;
 import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.command.session.UpgradeGuard;
 import dev.dunlin.cli.command.session.WorkflowWatcher;
 import dev.dunlin.cli.command.view.StatusView;
 import dev.dunlin.cli.local.ClusterDirectory;
@@ -167,6 +168,7 @@ final class UpCommand implements Callable<Integer> {
             var cluster =
                     new LocalCluster(
                             directory, node.launcher(session.environment()), session::note, login);
+            UpgradeGuard.check(cluster, state);
             long running = state.processes().stream().filter(cluster::isRunning).count();
             if (running < state.processes().size()) {
                 session.terminal()

@@ -3,6 +3,8 @@ package dev.dunlin.cli.local;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
+import dev.dunlin.backup.server.Link;
+import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.advice.AdvisedCommand;
 import dev.dunlin.base.cluster.LocalNode;
@@ -10,6 +12,7 @@ import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.base.ForeignProgram;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -42,6 +46,7 @@ public final class LocalCluster {
     private static final Duration LOAD_TIMEOUT = Duration.ofMinutes(30);
 
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration INFO_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration STOP_POLL = Duration.ofMillis(500);
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final String CONTROL_PLANE = "controlplane";
@@ -512,6 +517,24 @@ public final class LocalCluster {
     /// {@return whether a node serves clients that have not logged in}
     public static boolean hasOpenNode(LocalState state) {
         return state.nodePorts().stream().anyMatch(Ports::isOpen);
+    }
+
+    /// {@return the INFO of one node of each running process, by its address} A node that does not tell is left out.
+    public Map<String, Map<String, String>> infoOfRunningNodes(LocalState state) {
+        var own = secrets.exist() ? new NodeLogin("", "", secrets.passwordFile(), null) : login;
+        var infos = new TreeMap<String, Map<String, String>>();
+        for (ManagedProcess process : state.nodeProcesses()) {
+            if (!processes.isRunning(process)) {
+                continue;
+            }
+            String address = "127.0.0.1:" + process.port();
+            try (var node = new Servers(List.of(address), own, Duration.ZERO).impatient(INFO_TIMEOUT)) {
+                infos.put(address, node.ask(node.seeds().getFirst(), Link::info).fields());
+            } catch (IOException _) {
+                // It is frozen, is ending, or refuses the login. The start reports each of these.
+            }
+        }
+        return infos;
     }
 
     /// {@return whether this process runs}

@@ -28,6 +28,7 @@ public enum Health {
                     "KEEPERS_LOST",
                     "IN_SYNC_SET_INCOMPLETE",
                     "MIXED_DURABILITY",
+                    "RELEASE_TOO_OLD",
                     "CHECK_FAILED");
 
     /// How each finding of lost writes ends. The console's cluster.js has the same ids.

@@ -51,6 +51,7 @@ public record Finding(Check check, Severity severity, String object, Advice seen
         SHARED_HOST,
         SLOT_IMBALANCE,
         MIXED_VERSIONS,
+        RELEASE_TOO_OLD,
         SHARD_STOPPED,
         IN_SYNC_SET_INCOMPLETE,
         MIXED_DURABILITY,

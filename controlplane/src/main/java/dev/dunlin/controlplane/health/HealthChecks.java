@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
+import dev.dunlin.base.build.UpgradeRules;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
@@ -433,6 +434,14 @@ public final class HealthChecks {
     }
 
     private void versions() {
+        snapshot.upgradeRefusal()
+                .ifPresent(why ->
+                        add(
+                                Check.RELEASE_TOO_OLD,
+                                Severity.WARN,
+                                "cluster",
+                                why,
+                                Remedy.NONE.noting(UpgradeRules.WAY)));
         var versions = new TreeMap<String, TreeSet<String>>();
         for (var report : snapshot.reports().entrySet()) {
             if (report.getValue() instanceof Report.Answered answered) {

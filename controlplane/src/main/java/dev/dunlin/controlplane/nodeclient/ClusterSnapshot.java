@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.nodeclient;
 
+import dev.dunlin.base.build.UpgradeRules;
 import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
@@ -162,6 +163,13 @@ public record ClusterSnapshot(
                 && answerOf(topology.nodes().getFirst())
                         .filter(answer -> answer.number("cluster_lost_nodes", 0) > 0)
                         .isPresent();
+    }
+
+    /// {@return why this release must leave the cluster alone, because of a member that answers; empty if there is none}
+    public Optional<String> upgradeRefusal() {
+        return topology.nodes().stream()
+                .flatMap(node -> UpgradeRules.refusal(node.name(), infoOf(node)).stream())
+                .findFirst();
     }
 
     /// {@return whether the newest stored configuration has the declaration} Earlier releases do not show it.

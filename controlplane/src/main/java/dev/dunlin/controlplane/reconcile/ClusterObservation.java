@@ -6,6 +6,7 @@ import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// The state of the cluster and its platform at one moment, for [Rules] to decide on.
 ///
@@ -17,6 +18,7 @@ import java.util.Map;
 /// @param durability that of each shard of the cluster
 /// @param directives where the nodes have `appendonly`, `appendfsync` and `cluster-voters` from
 /// @param outage what keeps the cluster from healing by itself
+/// @param upgradeRefusal why this release must leave the cluster alone; empty if it need not
 record ClusterObservation(
         Topology members,
         Map<HostPort, NodeObservation> nodes,
@@ -25,7 +27,8 @@ record ClusterObservation(
         Platform.Facts platform,
         List<ShardDurability> durability,
         DirectiveRules.Facts directives,
-        RecoveryRules.Outage outage) {
+        RecoveryRules.Outage outage,
+        Optional<String> upgradeRefusal) {
     /// Copies the map and the list.
     ClusterObservation {
         nodes = Map.copyOf(nodes);

@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane.reconcile;
 
 import dev.dunlin.base.advice.Advice;
+import dev.dunlin.base.build.UpgradeRules;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.config.Declaration;
@@ -36,6 +37,14 @@ public sealed interface Decision {
         @Override
         public String text() {
             return advice.text();
+        }
+    }
+
+    /// A member is too old for this release, so nothing is changed until an operator acts.
+    record RefuseUpgrade(String why) implements Decision {
+        @Override
+        public String text() {
+            return why + "; " + UpgradeRules.WAY;
         }
     }
 

@@ -54,6 +54,7 @@ final class Observer {
         DirectiveRules.Facts directives = DirectiveRules.Facts.NONE;
         RecoveryRules.Outage outage = RecoveryRules.Outage.NONE;
         Map<NodeId, NodeObservation.Member> answering = Map.of();
+        Optional<String> upgradeRefusal = Optional.empty();
         try {
             ClusterSnapshot snapshot = known.snapshot();
             members = members(snapshot);
@@ -72,6 +73,7 @@ final class Observer {
                                     : null);
             answering = answering(snapshot);
             outage = RecoveryRules.Outage.of(new Survivors(snapshot));
+            upgradeRefusal = snapshot.upgradeRefusal();
         } catch (NodeException _) {
             // No node answers, so every address is unreachable too, and carries the reason.
         }
@@ -95,7 +97,8 @@ final class Observer {
                 platform.observe(layout),
                 durability,
                 directives,
-                outage);
+                outage,
+                upgradeRefusal);
     }
 
     /// {@return whether the cluster cannot serve all slots without an operator or the nodes that are down}

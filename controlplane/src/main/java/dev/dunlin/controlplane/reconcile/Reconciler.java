@@ -339,6 +339,7 @@ public final class Reconciler implements AutoCloseable {
         switch (decision) {
             case Decision.Converged _ -> report(false, "AsWanted", decision.text());
             case Decision.Wait wait -> report(false, "Waiting", wait.advice());
+            case Decision.RefuseUpgrade _ -> report(true, "UpgradeRefused", decision.text());
             case Decision.Reset reset -> reset(reset);
             case Decision.Restart restart -> {
                 platform.restart(restart.place());

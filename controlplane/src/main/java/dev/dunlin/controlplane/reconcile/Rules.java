@@ -51,6 +51,9 @@ final class Rules {
     }
 
     static Decision decide(Layout layout, ClusterObservation observation) {
+        if (observation.upgradeRefusal().isPresent()) {
+            return new Decision.RefuseUpgrade(observation.upgradeRefusal().get());
+        }
         var creation = new CreationRules(layout, observation);
         if (observation.members().nodes().isEmpty()) {
             return creation.form();

@@ -152,10 +152,17 @@ public final class Changes {
         return known.configurations(snapshot.answering(_ -> true));
     }
 
-    /// {@return the cluster as it is now; throws [Refused] while a workflow is changing it}
+    /// {@return the cluster as it is now; throws [Refused] if a member is too old for this release}
+    ClusterSnapshot changeable() throws Refused {
+        ClusterSnapshot snapshot = snapshot();
+        Refused.ifTooOld(snapshot.upgradeRefusal());
+        return snapshot;
+    }
+
+    /// {@return the same; also throws [Refused] while a workflow is changing the cluster}
     ClusterSnapshot settled() throws Refused {
         runner.requireIdle();
-        return snapshot();
+        return changeable();
     }
 
     ReplicaDeclaration replicaDeclaration() {
@@ -527,7 +534,7 @@ public final class Changes {
         if (plan.kind() == Plan.Kind.CREATE_CLUSTER) {
             return;
         }
-        ClusterSnapshot now = snapshot();
+        ClusterSnapshot now = changeable();
         Optional<String> mismatch = plan.otherClusterIn(now);
         if (mismatch.isPresent()) {
             throw new Refused(

@@ -71,7 +71,7 @@ public final class ClusterNames {
         Pacer pacer = changes.runner().pacer();
         long deadlineNs = pacer.nowNs() + ID_WAIT.toNanos();
         while (true) {
-            ClusterSnapshot snapshot = changes.snapshot();
+            ClusterSnapshot snapshot = changes.changeable();
             if (snapshot.identity().isPresent()) {
                 return snapshot;
             }

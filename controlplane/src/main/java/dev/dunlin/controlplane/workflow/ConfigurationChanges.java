@@ -430,7 +430,7 @@ public final class ConfigurationChanges {
 
     private ClusterSnapshot snapshotToChange() throws Refused {
         changes.runner().requireRoomFor(Plan.Kind.CHANGE_CONFIGURATION);
-        return changes.snapshot();
+        return changes.changeable();
     }
 
     private Plan plan(Edit edit) throws Refused {

@@ -60,7 +60,7 @@ public final class Maintenance {
 
     /// A node that is down may be missing from a target, because only the node itself says on which host it is.
     private void requireSameNodes(Workflow.Status restart, List<String> targets) throws Refused {
-        ClusterSnapshot snapshot = changes.snapshot();
+        ClusterSnapshot snapshot = changes.changeable();
         List<ClusterNode> planned =
                 restart.plan().stepsOf(Step.RestartNode.class).stream()
                         .flatMap(step -> snapshot.topology().node(step.node().id()).stream())

@@ -44,7 +44,7 @@ class FindingsPageTest {
             | `--fail-on` | Findings |
             |---|---|
             | `error` | every error |
-            | `degraded`, the default | also the warnings `NODE_UNREACHABLE`, `NODE_FAILED`, `REPLICA_LINK_DOWN`, `SHARD_WITHOUT_REPLICA`, `OPEN_SLOT`, `KEEPERS_LOST`, `IN_SYNC_SET_INCOMPLETE`, `MIXED_DURABILITY`, `DATA_LOST`, `LOGGED_WRITES_FAILED` and `CHECK_FAILED` |
+            | `degraded`, the default | also the warnings `NODE_UNREACHABLE`, `NODE_FAILED`, `REPLICA_LINK_DOWN`, `SHARD_WITHOUT_REPLICA`, `OPEN_SLOT`, `KEEPERS_LOST`, `IN_SYNC_SET_INCOMPLETE`, `MIXED_DURABILITY`, `RELEASE_TOO_OLD`, `DATA_LOST`, `LOGGED_WRITES_FAILED` and `CHECK_FAILED` |
             | `warn` | every error and every warning |
 
             Lost data is never called healthy. `DATA_LOST` is only a note in a [cache](../operate/cache.md), so `check` exits with 0 there, but its last line
@@ -284,6 +284,9 @@ class FindingsPageTest {
             case MIXED_VERSIONS -> row("INFO",
                     "Nodes run different versions.",
                     "Finish the [upgrade](../upgrade/upgrading.md).");
+            case RELEASE_TOO_OLD -> row("WARN",
+                    "A node runs a release before 1.3.0, which cannot share a cluster with this one. No workflow starts while that node answers.",
+                    "Go [through 1.3.0, or stop all nodes](../upgrade/upgrading.md#from-a-release-before-130).");
             case SHARD_STOPPED -> row("ERROR",
                     "A lossless shard accepts no writes, because it waits for more in-sync replicas, a disk, a node with all its writes, or its keepers (the witnesses that store its in-sync set).",
                     "Provide what the finding says it waits for. If it advises `recover`, see [The majority is lost](../runbooks/majority-lost.md).");

@@ -298,6 +298,27 @@ class ReconcilerTest {
     }
 
     @Test
+    void givenNodesBefore130_whenThePlatformHasANewImage_thenNoneRestartsUntilTheyRun130()
+            throws Exception {
+        Layout layout = layout(3, 1);
+        keep(layout);
+        members().forEach(node -> node.moreInfo.put("dunlin_version", "1.2.0"));
+        platform.outdated.addAll(layout.places());
+        node(2, 1).up = false;
+
+        try (var kept = new Kept(layout, Fault.NONE, 0)) {
+            kept.turn();
+            assertThat(kept.reconciler.status()).contains("runs Dunlin 1.2.0", "to 1.3.0 first");
+        }
+        assertThat(platform.restarted).isEmpty();
+
+        node(2, 1).up = true;
+        members().forEach(node -> node.moreInfo.put("dunlin_version", "1.3.0"));
+        keep(layout);
+        assertThat(platform.restarted).hasSize(6);
+    }
+
+    @Test
     void givenOneShard_whenItGrowsAndRestartsWithoutTheDirective_thenAllStillVote()
             throws Exception {
         keep(dunlins(1, 2, "all"));

@@ -9,6 +9,7 @@ import dev.dunlin.controlplane.nodeclient.DirectiveSource;
 import dev.dunlin.controlplane.nodeclient.Voting;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,7 +43,8 @@ class VoterRulesTest {
                                 Set.of(),
                                 machines,
                                 null),
-                        RecoveryRules.Outage.NONE);
+                        RecoveryRules.Outage.NONE,
+                        Optional.empty());
 
         assertThat(VoterRules.decide(layout, observation) != null).isEqualTo(allVote);
     }

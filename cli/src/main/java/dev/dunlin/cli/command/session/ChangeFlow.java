@@ -15,9 +15,12 @@ import dev.dunlin.cli.command.view.WorkflowView;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.OutputFormat;
 import dev.dunlin.cli.output.Words;
+import dev.dunlin.controlplane.v1.ListNodesRequest;
+import dev.dunlin.controlplane.v1.Node;
 import dev.dunlin.controlplane.v1.Plan;
 import dev.dunlin.controlplane.v1.StartWorkflowRequest;
 import dev.dunlin.controlplane.v1.Workflow;
+import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 
@@ -51,6 +54,13 @@ public final class ChangeFlow {
     public ChangeFlow with(WarmUpOptions warmUp) {
         noWaitWarmUp = warmUp.skip;
         return this;
+    }
+
+    /// {@return the members of the cluster that it changes}
+    List<Node> members() {
+        return connection
+                .call(c -> c.nodes().list(ListNodesRequest.getDefaultInstance()))
+                .getNodesList();
     }
 
     /// Whether the plan was carried out.

@@ -144,6 +144,7 @@ public record LocalNodes(Session session, CommonOptions common) {
             ChangeFlow flow,
             AdvisedCommand command,
             Function<List<String>, Plan> planning) {
+        UpgradeGuard.check(flow.members());
         var left = new ArrayList<ManagedProcess>();
         Function<Plan, ChangeFlow.Outcome> running =
                 plan -> {

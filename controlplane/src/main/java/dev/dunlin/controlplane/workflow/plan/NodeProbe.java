@@ -4,6 +4,7 @@ package dev.dunlin.controlplane.workflow.plan;
 import static dev.dunlin.base.advice.Advice.clusterctl;
 import static dev.dunlin.base.advice.Advice.commandName;
 
+import dev.dunlin.base.build.UpgradeRules;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
@@ -40,7 +41,7 @@ public record NodeProbe(
         Map<String, String> info) {
     /// {@return what the node at `address` says}
     ///
-    /// Throws [Refused] when it does not answer or is not a cluster node.
+    /// Throws [Refused] when it does not answer, is not a cluster node, or is too old for this release.
     public static NodeProbe of(NodeClient client, HostPort address) throws Refused {
         try {
             var view = client.clusterNodes(address);
@@ -53,6 +54,8 @@ public record NodeProbe(
                                             Refused.Code.PRECONDITION,
                                             address + " does not list itself",
                                             clusterctl("check")));
+            Map<String, String> info = client.info(address);
+            Refused.ifTooOld(UpgradeRules.refusal(address.toString(), info));
             long keys = client.countKeys(address, SlotSet.ALL);
             return new NodeProbe(
                     address,
@@ -62,7 +65,7 @@ public record NodeProbe(
                     keys,
                     self.slots().count(),
                     view.size() > 1 && ServerView.isDeclaredLost(client.clusterInfo(address)),
-                    client.info(address));
+                    info);
         } catch (NodeException e) {
             PortRules.Result behind = ApplicationPorts.follow(client, e).orElse(null);
             if (behind != null) {

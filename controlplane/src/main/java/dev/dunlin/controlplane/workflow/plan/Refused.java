@@ -4,7 +4,9 @@ package dev.dunlin.controlplane.workflow.plan;
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.base.advice.Advice;
+import dev.dunlin.base.build.UpgradeRules;
 import dev.dunlin.controlplane.nodeclient.NodeException;
+import java.util.Optional;
 
 /// A change was refused before it started. Nothing has happened to the cluster.
 public final class Refused extends Exception {
@@ -58,6 +60,13 @@ public final class Refused extends Exception {
     /// {@return the message; never null}
     public String text() {
         return String.valueOf(getMessage());
+    }
+
+    /// Throws if [UpgradeRules] have given a reason.
+    public static void ifTooOld(Optional<String> refusal) throws Refused {
+        if (refusal.isPresent()) {
+            throw new Refused(Code.PRECONDITION, refusal.get(), UpgradeRules.WAY);
+        }
     }
 
     public static Refused denied(NodeException e) {
