@@ -64,7 +64,7 @@ public record Remedies(
     public String sentence(Advice advice) {
         var sentence = new StringBuilder();
         boolean afterAddedWords = false;
-        for (Advice part : withRelayedParsed(advice).parts()) {
+        for (Advice part : advice.parts()) {
             String text =
                     part instanceof AdvisedCommand command
                             ? ShellWords.line(words(command))
@@ -79,14 +79,12 @@ public record Remedies(
         return sentence.toString();
     }
 
-    private Advice withRelayedParsed(Advice advice) {
-        return Advice.of(
-                advice.parts().stream()
-                        .map(part ->
-                                part instanceof Advice.Relayed(String text)
-                                        ? RelayedAdvice.parse(text, commands)
-                                        : part)
-                        .toArray());
+    /// {@return the command that [AdvisedCommand#words] has written}
+    static AdvisedCommand command(List<String> words) {
+        var arguments = new ArrayList<>(words.subList(1, words.size()));
+        boolean other = remove(arguments, "--seed", "OTHER");
+        return new AdvisedCommand(
+                arguments, other ? AdvisedCommand.Target.OTHER : AdvisedCommand.Target.THIS);
     }
 
     /// {@return the program and all its arguments}
@@ -209,7 +207,7 @@ public record Remedies(
         return known.isEmpty() ? Route.SOME_ADDRESS : String.join(",", known);
     }
 
-    static boolean remove(List<String> words, String option, String value) {
+    private static boolean remove(List<String> words, String option, String value) {
         int at = Collections.indexOfSubList(words, List.of(option, value));
         if (at >= 0) {
             words.subList(at, at + 2).clear();

@@ -167,11 +167,8 @@ public record ReplyRemedies(Remedies remedies) implements ClientInterceptor {
         }
         Finding.Builder completed = finding.toBuilder().setEvidence(evidence);
         List<String> given = finding.getRemedyArgumentsList();
-        if (given.isEmpty()) {
-            // Control planes of earlier releases send no arguments.
-            completed.setRemedy(remedies.sentence(Advice.relayed(finding.getRemedy())));
-        } else if (given.size() > 1 && given.getFirst().equals(Advice.PROGRAM)) {
-            AdvisedCommand command = RelayedAdvice.command(given);
+        if (given.size() > 1 && given.getFirst().equals(Advice.PROGRAM)) {
+            AdvisedCommand command = Remedies.command(given);
             List<String> words = remedies.words(command);
             completed
                     .clearRemedyArguments()

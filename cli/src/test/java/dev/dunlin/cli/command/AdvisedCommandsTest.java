@@ -139,18 +139,6 @@ class AdvisedCommandsTest {
         }
     }
 
-    @Test
-    void givenTheTextsOfANode_whenTheirCommandsAreCompleted_thenNoWordingLeadsToAnotherCluster() {
-        Remedies remedies = RemediesTest.after("status --seed a:1");
-
-        assertThat(
-                        ProductSources.of("node").stream()
-                                .flatMap(element -> literal(element.tree()).stream())
-                                .map(text -> remedies.sentence(Advice.relayed(text))))
-                .anyMatch(text -> text.endsWith("clusterctl standby activate --seed a:1"))
-                .noneMatch(text -> text.contains("--seed HOST:PORT"));
-    }
-
     private Optional<String> refusalOfAnyArray(List<String> words, Target target) {
         List<String> empty = words.stream().filter(word -> !word.equals(ARRAY)).toList();
         var one = new ArrayList<>(empty);

@@ -51,38 +51,42 @@ class RemediesTest {
         return session.terminal().remedies();
     }
 
-    /// `^` marks where the options belong.
+    /// {@return the command with these words} With `--seed OTHER`, it is meant for the other cluster.
+    private static AdvisedCommand advised(String words) {
+        AdvisedCommand command = clusterctl(words.replace(" --seed OTHER", ""));
+        return words.contains(" --seed OTHER") ? command.forOtherCluster() : command;
+    }
+
+    /// `^` marks where the options belong, and `|` where a command ends.
     @Test
     void givenAdviceInSentences_whenCompleted_thenEachCommandGetsTheOptionsOnce() {
         Remedies remedies = after("check --seed a:1,b:1 --password-file it's -o json");
         for (String text :
                 """
-                clusterctl check^, then clusterctl restart^ again
-                clusterctl workflow retry wf-000001^ (after clusterctl check^)
-                Next: clusterctl durability lossless --min-copies 2^. Or wait.
-                run clusterctl config sync^ when this node is up
-                clusterctl recover --accept-data-loss^ serves the keys
-                clusterctl recover --from backups^ loads them
-                clusterctl config set 'save=3600 1, clusterctl check'^ (quote it)
-                clusterctl name other^
-                clusterctl recover^ --from .
-                clusterctl locate^ -- -key
-                clusterctl call --stdin FUNCTION LOAD^ <FILE
-                clusterctl backup PLACE --seed other:1
-                clusterctl user set app on off --seed other:1
-                clusterctl rebalance --help
-                another clusterctl archive has taken over, and this clusterctl reads format 2
-                the keys "a \\" clusterctl check" and "b"; see clusterctl top^
+                check^|, then wait
+                workflow retry wf-000001^| (after that)
+                durability lossless --min-copies 2^|. Or wait.
+                config sync^| when this node is up
+                recover --from backups^| loads them
+                name other^|
+                locate^ -- -key|
+                call --stdin FUNCTION LOAD^| <FILE
+                backup PLACE --seed other:1|
+                user set app on off --seed other:1|
+                rebalance --help|
                 """
                         .lines()
                         .toList()) {
-            String completed = remedies.sentence(Advice.relayed(text.replace("^", "")));
+            String[] halves = text.replace("^", "").split("\\|", 2);
 
-            assertThat(completed)
+            assertThat(remedies.sentence(Advice.of(clusterctl(halves[0]), halves[1])))
                     .isEqualTo(
-                            text.replaceAll("\\^[,.]", "^ #")
-                                    .replace("^", " --seed a:1,b:1 --password-file 'it'\\''s'"));
-            assertThat(remedies.sentence(Advice.relayed(completed))).isEqualTo(completed);
+                            "clusterctl "
+                                    + text.replace("|", "")
+                                            .replaceAll("\\^[,.]", "^ #")
+                                            .replace(
+                                                    "^",
+                                                    " --seed a:1,b:1 --password-file 'it'\\''s'"));
         }
     }
 
@@ -96,8 +100,6 @@ class RemediesTest {
                 "check --server c:1 | add-node --replica b:1 | add-node --replica b:1 --server c:1",
                 "import --seed a:1 --from b:1 --from-user u | check --seed OTHER | check --seed b:1 --user u",
                 "check --dir d | up | up --dir d",
-                "check --dir d | up. | up --dir d",
-                "check | up, or wait. | up, or wait.",
                 "check --seed a:1 | down --wipe | down --wipe --dir DIR",
                 "up --dir d --password-file p | check | check --dir d",
                 "create a:1 b:1 --user u | workflow retry wf-1 | workflow retry wf-1 --seed a:1 --user u",
@@ -106,15 +108,13 @@ class RemediesTest {
                 "check --seed a:1 | rehearse PLACE --seed HOST:PORT | rehearse PLACE --seed a:1",
                 "check --seed a:1 --user u | standby promote --seed OTHER | standby promote --seed HOST:PORT",
                 PAIR
-                        + "| standby promote on the standby | standby promote --seed HOST:PORT on the standby",
-                PAIR
                         + "| standby follow --from HOST:PORT | standby follow --seed w:1 --password-file w --from e:1 --from-password-file e",
                 PAIR
                         + "| standby rejoin --seed OTHER | standby rejoin --seed e:1 --password-file e --from w:1 --from-password-file w"
             })
     void givenACommandLine_whenItAdvisesAnother_thenThatReachesTheClusterItIsAbout(
             String typed, String advised, String expected) {
-        assertThat(after(typed).sentence(Advice.relayed("clusterctl " + advised)))
+        assertThat(after(typed).sentence(advised(advised)))
                 .isEqualTo("clusterctl " + expected);
     }
 
@@ -131,7 +131,7 @@ class RemediesTest {
                                 "--match",
                                 value));
 
-        assertThat(after("check --seed a:1").sentence(Advice.relayed(line)))
+        assertThat(after("check --seed a:1").sentence(clusterctl("restore", value, "--match=" + value, "--match", value)))
                 .isEqualTo(line + " --seed a:1");
     }
 
@@ -151,7 +151,7 @@ class RemediesTest {
                         Optional::empty,
                         command -> command);
 
-        assertThat(remedies.sentence(Advice.relayed("clusterctl " + advised)))
+        assertThat(remedies.sentence(advised(advised)))
                 .isEqualTo("clusterctl " + expected);
     }
 
@@ -202,15 +202,6 @@ class RemediesTest {
             String typed, String advised, String expected) {
         assertThat(after(typed).sentence(clusterctl(advised).asTyped()))
                 .isEqualTo("clusterctl " + expected);
-    }
-
-    @Test
-    void givenTheRefusalOfAnEarlierRelease_whenItAdvisesARestart_thenOnlyTheTypedNodeRestarts() {
-        assertThat(
-                        after("restart n:1 --exec x --seed a:1")
-                                .sentence(
-                                        Advice.relayed("(or clusterctl restart --allow-downtime)")))
-                .isEqualTo("(or clusterctl restart n:1 --exec x --allow-downtime --seed a:1)");
     }
 
     @Test
@@ -271,12 +262,15 @@ class RemediesTest {
     @Test
     void givenAdviceOfAStandbysFollower_whenChecked_thenItDoesNotGetTheCheckedCluster(
             @TempDir Path temp) throws IOException {
+        Advice evidence = Advice.of("Next: ", clusterctl("standby end"));
+        Advice note = clusterctl("standby promote").forOtherCluster();
         var finding =
                 Finding.newBuilder()
                         .setId("FOLLOWER_FAILING")
                         .setObject("standby follower a (failing)")
-                        .setEvidence("Next: clusterctl standby end")
-                        .setNote("clusterctl standby promote --seed OTHER");
+                        .setEvidence(evidence.text())
+                        .setNote(note.text())
+                        .addAllAdvice(AdviceCodec.encodeAll(List.of(evidence, note)));
         try (var controlPlane = reporting(finding)) {
             assertThat(new Cli(temp).run("check", "--server", controlPlane.address()).out())
                     .contains(

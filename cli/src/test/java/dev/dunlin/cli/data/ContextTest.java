@@ -187,7 +187,7 @@ class ContextTest {
                                 .map(CommandLine::getCommandSpec));
         for (String line : CONNECTING) {
             String advised =
-                    session.terminal().remedies().sentence(Advice.relayed("clusterctl " + line));
+                    session.terminal().remedies().sentence(Advice.clusterctl(line));
 
             assertThat(advised).contains(options);
             assertThat(root.parseArgs(advised.replace("clusterctl ", "").split(" ", -1)).errors())

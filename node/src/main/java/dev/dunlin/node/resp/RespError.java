@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.base.UserData;
+import dev.dunlin.base.advice.NodeAdvice;
 import java.nio.charset.Charset;
 
 /// An error reply: its prefix and text, byte for byte as in Redis.
@@ -138,7 +139,11 @@ public final class RespError {
             of("READONLY You can't write against a standby cluster.");
     public static final RespError NO_ROLE =
             of(
-                    "READONLY This shard has no role yet. Start its follower, and see clusterctl standby status. If the other cluster has no data, run clusterctl standby activate.");
+                    "READONLY This shard has no role yet. Start its follower, and see "
+                            + NodeAdvice.STANDBY_STATUS.text()
+                            + ". If the other cluster has no data, run "
+                            + NodeAdvice.STANDBY_ACTIVATE.text()
+                            + ".");
     public static final RespError STANDBY_COPIES =
             of("LOADING This standby cluster is copying the slot from its source");
     public static final RespError TRY_AGAIN =

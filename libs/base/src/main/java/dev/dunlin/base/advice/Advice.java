@@ -14,19 +14,11 @@ import java.util.stream.Stream;
 /// ```
 ///
 /// Join advice with [#of], never with `+`, which leaves only its plain text.
-public sealed interface Advice permits AdvisedCommand, Advice.Text, Advice.Relayed, Advice.Joined {
+public sealed interface Advice permits AdvisedCommand, Advice.Text, Advice.Joined {
     String PROGRAM = "clusterctl";
 
     /// Words that are printed as they are. A user's text, such as a key or a path, belongs here.
     record Text(String text) implements Advice {
-        @Override
-        public String toString() {
-            return text;
-        }
-    }
-
-    /// The text of a node or of an earlier release. It is the only kind in which clusterctl searches for commands.
-    record Relayed(String text) implements Advice {
         @Override
         public String toString() {
             return text;
@@ -107,12 +99,12 @@ public sealed interface Advice permits AdvisedCommand, Advice.Text, Advice.Relay
         return of(items.stream().flatMap(item -> Stream.of(separator, item)).skip(1).toArray());
     }
 
-    /// {@return the text of a node or of an earlier release, which may have commands}
+    /// {@return a node's refusal of a write, with the commands of [NodeAdvice] in it}
     static Advice relayed(String text) {
-        return text.contains(PROGRAM) ? new Relayed(text) : new Text(text);
+        return NodeAdvice.parse(text);
     }
 
-    /// {@return the sentence without connection options, for logs, the console and earlier releases}
+    /// {@return the sentence without connection options, for logs and the console}
     String text();
 
     default List<Advice> parts() {

@@ -15,21 +15,21 @@ import java.util.stream.Stream;
 /// text:start+it%2C+or+run+/THIS:remove-node:10.0.0.1%3A6379
 /// ```
 ///
-/// Slashes separate the parts. A part is `text`, `relayed` or the target of a command, and then its URL-encoded words.
+/// Slashes separate the parts. A part is `text` or the target of a command, and then its URL-encoded words. Release 1.3.0 sends and
+/// stores a node's reply as `relayed`.
 public final class AdviceCodec {
     private AdviceCodec() {}
 
     public static String encode(Advice advice) {
         return switch (advice) {
             case Advice.Text(String text) -> part("text", List.of(text));
-            case Advice.Relayed(String text) -> part("relayed", List.of(text));
             case AdvisedCommand command -> part(command.target().name(), command.arguments());
             case Advice.Joined(List<Advice> parts) ->
                     parts.stream().map(AdviceCodec::encode).collect(Collectors.joining("/"));
         };
     }
 
-    /// {@return the typed form of a text} Without a readable one, as from another release, the text counts as relayed.
+    /// {@return the typed form of a text} Without a readable one, as in a journal from before 1.3.0, it is only words.
     ///
     /// @param encoded what came with the text; it may belong to other texts of the same message
     public static Advice decode(String text, List<String> encoded) {
@@ -47,7 +47,7 @@ public final class AdviceCodec {
                 // A later release may have more kinds of parts.
             }
         }
-        return Advice.relayed(text);
+        return new Advice.Text(text);
     }
 
     /// {@return what must come with these texts} One that does not name the program needs nothing.

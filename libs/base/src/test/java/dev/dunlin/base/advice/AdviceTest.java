@@ -39,7 +39,7 @@ class AdviceTest {
                         clusterctl("scale --replicas 2").asTyped(),
                         "), then ",
                         clusterctl("check"),
-                        Advice.relayed(" or clusterctl status (again)"),
+                        " or clusterctl status (again)",
                         clusterctl("check"));
 
         assertThat(advice.commandLines())
@@ -59,8 +59,23 @@ class AdviceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "THIS", "LATER:check", "THIS:%", "THIS:down"})
-    void givenNoFittingTypedForm_whenDecoded_thenTheTextCountsAsRelayed(String encoded) {
+    void givenNoFittingTypedForm_whenDecoded_thenTheTextIsOnlyWords(String encoded) {
         assertThat(AdviceCodec.decode("clusterctl check", List.of(encoded)))
-                .isEqualTo(new Advice.Relayed("clusterctl check"));
+                .isEqualTo(new Advice.Text("clusterctl check"));
+    }
+
+    @Test
+    void givenTheRefusalOfANodeOf130_whenRelayed_thenOnlyWholeCommandsAreFound() {
+        String reply =
+                "READONLY This shard has no role yet. Start its follower, and see clusterctl standby status. If the other cluster has no data, run clusterctl standby activate.";
+        Advice relayed = Advice.relayed(reply);
+
+        assertThat(relayed.text()).isEqualTo(reply);
+        assertThat(relayed.commands())
+                .containsExactly(clusterctl("standby status"), clusterctl("standby activate"));
+        assertThat(AdviceCodec.decode(reply, List.of("relayed:" + reply.replace(' ', '+'))))
+                .isEqualTo(relayed);
+        assertThat(Advice.relayed("see clusterctl standby status --seed b:1.").commands())
+                .isEmpty();
     }
 }
