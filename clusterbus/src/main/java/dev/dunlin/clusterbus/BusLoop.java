@@ -64,7 +64,7 @@ final class BusLoop {
     private long callSerial;
     private boolean stepping;
     private boolean stopped;
-    private ConfigurationStamp announced = ConfigurationStamp.UNANNOUNCED;
+    private @Nullable ConfigurationStamp announced;
     private @Nullable InSyncStatus reportedInSync;
     private volatile @Nullable ClusterView view;
     private volatile @Nullable Throwable failure;

@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 /// @param announcedMs when its last heartbeat arrived that would have named that version; 0 if none has since this node started
 /// @param replicates whether it is another replica of this shard, and its last heartbeat said that its replication link is up
 /// @param size null unless it has served as a primary since this node started
-/// @param lacksJson whether its last message came from a release of Dunlin without JSON
 /// @param lostAddress where it was before it became `noaddr`; null if it has an address, or lost it before this node started
 /// @param comparedPosition its data when it was our replica, and this node compared the two after a restart; null if it has not
 /// @param offsetIsCommitted whether it is another node, and `offset` is what it has committed as a lossless primary
@@ -53,7 +52,6 @@ public record NodeView(
         long announcedMs,
         boolean replicates,
         @Nullable AnnouncedSize size,
-        boolean lacksJson,
         @Nullable NodeAddress lostAddress,
         @Nullable DataPosition comparedPosition,
         boolean offsetIsCommitted) {
@@ -93,7 +91,6 @@ public record NodeView(
                 announcedMs,
                 replicates,
                 size,
-                lacksJson,
                 lostAddress,
                 comparedPosition,
                 offsetIsCommitted);

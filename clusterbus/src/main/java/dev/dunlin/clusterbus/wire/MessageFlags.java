@@ -35,7 +35,8 @@ public record MessageFlags(int bits) {
     /// The sender's disk hangs or refuses writes. Only Dunlin sets this bit; other servers ignore its byte.
     public static final int DISK_STUCK = 1 << 12;
 
-    /// The sender has the JSON type. Only Dunlin sets this bit; other servers ignore its byte.
+    /// The sender has the JSON type. A node of 1.3.0 refuses JSON writes while a Dunlin peer omits it.
+    /// Only Dunlin sets this bit; other servers ignore its byte.
     public static final int JSON = 1 << 13;
 
     /// In an answer: an operator has declared the receiver lost. Only Dunlin sets this bit; other servers ignore its byte.

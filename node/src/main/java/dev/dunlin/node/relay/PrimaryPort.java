@@ -231,10 +231,9 @@ public final class PrimaryPort {
         if (handshake == null && RelayHandshake.hasHello(received)) {
             connection.handshake = new RelayHandshake(view.me().endpoints().relayKey());
             ByteBuf challenge = connection.handshake.challenge(received, random);
-            NodeId relay = connection.handshake.relay();
             if (challenge == null) {
                 fail(connection, "the peer is neither a client nor a relay");
-            } else if (relay != null && !RelayedClients.mayRelay(view, relay)) {
+            } else if (!RelayedClients.mayRelay(view, connection.handshake.relay())) {
                 challenge.release();
                 fail(connection, "the relay does not answer on the cluster bus");
             } else {
@@ -285,10 +284,7 @@ public final class PrimaryPort {
                             failures.about(connection.peer, "cannot relay, retrying: " + reason);
                         });
         connection.dialer = dialer;
-        // A primary that announces no offer is of an earlier release, which knows only the hello
-        // without a name.
-        NodeId myself = primary.endpoints().offer() == null ? null : view.myself();
-        dialer.connect(sockets, primary.address().ip(), port, myself, random);
+        dialer.connect(sockets, primary.address().ip(), port, view.myself(), random);
     }
 
     private void relay(PendingConnection connection, Channel upstream, NodeId primary) {

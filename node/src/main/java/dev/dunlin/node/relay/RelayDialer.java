@@ -42,13 +42,7 @@ final class RelayDialer extends ChannelInboundHandlerAdapter {
         this.onFailed = onFailed;
     }
 
-    /// @param myself see [RelayHandshake#hello]
-    void connect(
-            Bootstrap sockets,
-            String ip,
-            int port,
-            @Nullable NodeId myself,
-            RandomGenerator random) {
+    void connect(Bootstrap sockets, String ip, int port, NodeId myself, RandomGenerator random) {
         ChannelFuture connecting = Dialer.connect(sockets.clone().handler(this), ip, port);
         channel = connecting.channel();
         connecting.addListener(_ -> {

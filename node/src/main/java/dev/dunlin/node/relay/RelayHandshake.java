@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 import javax.crypto.Mac;
@@ -31,8 +32,6 @@ import org.jspecify.annotations.Nullable;
 /// Each signature is an HMAC with the key that the primary announces on the cluster bus. It covers both nonces, so a recorded message is
 /// of no use on another connection. The key itself is never sent here.
 ///
-/// A node of an earlier release sends and expects "RELAY1", without the node id.
-///
 /// Thread: the node's loop; one object for each end of a connection.
 final class RelayHandshake {
     /// The first byte of a hello and of a challenge. Neither RESP nor TLS begins with it.
@@ -41,15 +40,15 @@ final class RelayHandshake {
     /// The line end makes a server answer at once if it takes the hello for a command.
     private static final byte[] LINE_END = {'\r', '\n'};
 
-    private static final byte[] ANONYMOUS = "\0RELAY1".getBytes(US_ASCII);
-    private static final byte[] NAMED = "\0RELAY2".getBytes(US_ASCII);
+    private static final byte[] VERSION = "\0RELAY2".getBytes(US_ASCII);
     private static final int ID_BYTES = 40;
     private static final String MAC = "HmacSHA256";
     private static final int NONCE_BYTES = 16;
     private static final int SIGNATURE_BYTES = 32;
     private static final int IP_BYTES = 16;
     private static final int ADDRESS_BYTES = IP_BYTES + Short.BYTES;
-    private static final int SHORT_HELLO_BYTES = NAMED.length + NONCE_BYTES + LINE_END.length;
+    private static final int HELLO_BYTES =
+            VERSION.length + NONCE_BYTES + ID_BYTES + LINE_END.length;
     static final int CHALLENGE_BYTES = 1 + NONCE_BYTES + SIGNATURE_BYTES;
     static final int INTRODUCTION_BYTES = ADDRESS_BYTES + SIGNATURE_BYTES;
 
@@ -57,35 +56,30 @@ final class RelayHandshake {
     private final byte[] relayNonce = new byte[NONCE_BYTES];
     private final byte[] primaryNonce = new byte[NONCE_BYTES];
 
-    /// The node that relays; null if the hello does not name it.
+    /// The node that relays; null until the hello.
     private @Nullable NodeId relay;
 
     RelayHandshake(UUID key) {
         this.key = key;
     }
 
-    /// @param myself null for a primary of an earlier release
-    ByteBuf hello(@Nullable NodeId myself, RandomGenerator random) {
+    ByteBuf hello(NodeId myself, RandomGenerator random) {
         relay = myself;
         random.nextBytes(relayNonce);
-        return Unpooled.copiedBuffer(version(), relayNonce, relayId(), LINE_END);
+        return Unpooled.copiedBuffer(VERSION, relayNonce, relay().toBytes(), LINE_END);
     }
 
     /// {@return whether enough has arrived for [#challenge]}
     static boolean hasHello(ByteBuf received) {
-        return received.readableBytes() >= SHORT_HELLO_BYTES
-                && (received.getByte(received.readerIndex() + NAMED.length - 1) != '2'
-                        || received.readableBytes() >= SHORT_HELLO_BYTES + ID_BYTES);
+        return received.readableBytes() >= HELLO_BYTES;
     }
 
     /// Reads a hello. {@return the challenge, or null if it is no hello}
     @Nullable ByteBuf challenge(ByteBuf hello, RandomGenerator random) {
-        byte[] version = take(hello, NAMED.length);
+        byte[] version = take(hello, VERSION.length);
         hello.readBytes(relayNonce);
-        if (Arrays.equals(version, NAMED)) {
-            relay = NodeId.parse(new String(take(hello, ID_BYTES), US_ASCII));
-        }
-        if (!Arrays.equals(version, version())) {
+        relay = NodeId.parse(new String(take(hello, ID_BYTES), US_ASCII));
+        if (relay == null || !Arrays.equals(version, VERSION)) {
             return null;
         }
         hello.skipBytes(LINE_END.length);
@@ -93,23 +87,15 @@ final class RelayHandshake {
         return Unpooled.copiedBuffer(new byte[] {MARK}, primaryNonce, sign(version));
     }
 
-    /// {@return the node that the hello names, or null}
-    @Nullable NodeId relay() {
-        return relay;
-    }
-
-    private byte[] version() {
-        return relay == null ? ANONYMOUS : NAMED;
-    }
-
-    private byte[] relayId() {
-        return relay == null ? new byte[0] : relay.toBytes();
+    /// {@return the node that the hello has named}
+    NodeId relay() {
+        return Objects.requireNonNull(relay, "the hello comes first");
     }
 
     /// Reads a challenge. {@return the introduction, or null if the peer does not have the key}
     @Nullable ByteBuf introduce(ByteBuf challenge, InetSocketAddress client) {
         challenge.skipBytes(1).readBytes(primaryNonce);
-        if (!MessageDigest.isEqual(take(challenge, SIGNATURE_BYTES), sign(version()))) {
+        if (!MessageDigest.isEqual(take(challenge, SIGNATURE_BYTES), sign(VERSION))) {
             return null;
         }
         byte[] ip = client.getAddress().getAddress();
@@ -160,7 +146,7 @@ final class RelayHandshake {
             mac.init(new SecretKeySpec(secret, MAC));
             mac.update(relayNonce);
             mac.update(primaryNonce);
-            mac.update(relayId());
+            mac.update(relay().toBytes());
             return mac.doFinal(subject);
         } catch (GeneralSecurityException e) {
             throw Invariant.broken("every JDK has " + MAC, e);

@@ -15,8 +15,6 @@ import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.network.Network;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -137,14 +135,13 @@ public final class ConfigurationSync {
         observe(joined);
         NodeView source = asking || loop.steadyMs() < nextRequestMs ? null : rules.nextSource();
         if (source != null) {
-            ask(joined, source, List.of("GET"), text -> received(joined, source, text));
+            fetch(joined, source);
         }
     }
 
-    private void received(ClusterMember joined, NodeView source, String text) {
-        StoredConfiguration theirs;
+    private void received(NodeView source, String text) {
         try {
-            theirs = StoredConfiguration.parse(text);
+            StoredConfiguration theirs = StoredConfiguration.parse(text);
             StoredConfiguration chosen = rules.choose(store.current(), theirs, source);
             if (!chosen.equals(store.current())) {
                 store.adopt(chosen, users);
@@ -157,27 +154,14 @@ public final class ConfigurationSync {
             failed(source, String.valueOf(e.getMessage()));
             return;
         }
-        if (rules.mustSend(store.current(), theirs, source)) {
-            ask(joined, source, List.of("APPLY", store.current().text()), _ -> succeeded(source));
-        } else {
-            succeeded(source);
-        }
-    }
-
-    private void succeeded(NodeView source) {
-        rules.asked(source);
         pauseMs = 0;
         lastFailure = "";
     }
 
     private void failed(NodeView source, String reason) {
-        if (!reason.startsWith("LOADING")) {
-            rules.asked(source);
-        }
         pauseMs = Math.clamp(2 * pauseMs, NodeLoop.TICK_MS, PAUSE_MS_MAX);
         nextRequestMs = loop.steadyMs() + pauseMs;
-        // The first releases have no stored configuration.
-        if (!reason.equals(lastFailure) && !reason.startsWith("ERR unknown command")) {
+        if (!reason.equals(lastFailure)) {
             lastFailure = reason;
             LOG.warn(
                     "cannot sync the stored configuration; check masterauth and masteruser, or run clusterctl config sync addr={} reason=\"{}\"",
@@ -187,17 +171,16 @@ public final class ConfigurationSync {
     }
 
     /// The text has password hashes, so it takes TLS if the bus or replication does.
-    private void ask(
-            ClusterMember joined, NodeView source, List<String> words, Consumer<String> onReply) {
+    private void fetch(ClusterMember joined, NodeView source) {
         boolean busHasTls = settings.get(NetworkDirectives.TLS_CLUSTER);
         boolean tls = busHasTls || settings.get(NetworkDirectives.TLS_REPLICATION);
         asking = true;
         new PeerCall(
                         source.id(),
                         PeerCredentials.of(settings),
-                        Stream.concat(Stream.of("STOREDCONFIG"), words.stream()).toList(),
+                        List.of("STOREDCONFIG", "GET"),
                         CALL_TIMEOUT_MS,
-                        reply -> ended(joined, () -> onReply.accept(reply)),
+                        reply -> ended(joined, () -> received(source, reply)),
                         reason ->
                                 ended(joined, () -> failed(source, reason.replaceFirst("^-", ""))))
                 .send(

@@ -1,16 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.stored;
 
-import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.config.ConfigurationStamp;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeView;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Decides from the heartbeats of other nodes whether this node's stored configuration is current, and which node to ask for a newer one.
@@ -31,12 +27,6 @@ public final class SyncRules {
     /// The members that have a change which this node lacks.
     private final List<NodeView> ahead = new ArrayList<>();
 
-    /// The members of an older release whose version has to be asked for.
-    private final List<NodeView> unasked = new ArrayList<>();
-
-    /// For each member of an older release, when the link was opened during which it was last asked.
-    private final Map<NodeId, Long> asked = new HashMap<>();
-
     /// What this node had when it was in no cluster. That may be the configuration of a cluster that it has left.
     private @Nullable ConfigurationStamp foreign;
 
@@ -53,14 +43,9 @@ public final class SyncRules {
             ClusterView view, ConfigurationStamp own, long frozenUntilMs, long nodeTimeoutMs) {
         noteForeign(view, own);
         ahead.clear();
-        unasked.clear();
-        if (!asked.isEmpty()) {
-            asked.keySet().retainAll(view.nodes().keySet());
-        }
         int others = 0;
         int heard = 0;
         int awaited = 0;
-        boolean anyAnnounces = false;
         for (NodeView node : view.nodes().values()) {
             if (node.flags().isMyself() || node.flags().isHandshake()) {
                 continue;
@@ -75,16 +60,13 @@ public final class SyncRules {
             ConfigurationStamp theirs = node.configuration();
             if (theirs != null
                     && (!node.isDown() || view.asOfMs() - node.announcedMs() < nodeTimeoutMs)) {
-                anyAnnounces |= !isOlderRelease(node);
                 compare(node, theirs, own);
             }
         }
         if (!confirmedOnce) {
             // A change reaches at least half of the members before it succeeds.
             boolean enough = others == 0 || (heard > 0 && 2 * (heard + 1) > others);
-            confirmedOnce =
-                    (enough || (awaited == 0 && view.health().ok()))
-                            && (anyAnnounces || unasked.isEmpty() || !asked.isEmpty());
+            confirmedOnce = enough || (awaited == 0 && view.health().ok());
         }
         if (heard > 0 || awaited == 0) {
             confirmedFreezeMs = frozenUntilMs;
@@ -109,12 +91,7 @@ public final class SyncRules {
     }
 
     private void compare(NodeView node, ConfigurationStamp theirs, ConfigurationStamp own) {
-        if (isOlderRelease(node)) {
-            Long link = asked.get(node.id());
-            if (link == null || (node.connected() && link != node.outboundSinceMs())) {
-                unasked.add(node);
-            }
-        } else if (theirs.equals(own)) {
+        if (theirs.equals(own)) {
             foreign = null;
         } else if (foreign == null ? own.lacks(theirs) : speaksForCluster(node, theirs.version())) {
             ahead.add(node);
@@ -125,10 +102,6 @@ public final class SyncRules {
         return version > 0 || !node.slots().isEmpty();
     }
 
-    static boolean isOlderRelease(NodeView node) {
-        return Objects.equals(node.configuration(), ConfigurationStamp.UNANNOUNCED);
-    }
-
     /// {@return what to announce} The configuration of another cluster must not spread in this one.
     ConfigurationStamp announced(ConfigurationStamp own) {
         return foreign == null ? own : ConfigurationStamp.EMPTY;
@@ -136,15 +109,7 @@ public final class SyncRules {
 
     /// {@return the member to ask now, or null} Each call names another one, if there are several.
     @Nullable NodeView nextSource() {
-        List<NodeView> sources = ahead.isEmpty() ? unasked : ahead;
-        return sources.isEmpty() ? null : sources.get(Math.floorMod(attempts++, sources.size()));
-    }
-
-    /// A member of an older release is asked again only when it has been away.
-    void asked(NodeView node) {
-        if (isOlderRelease(node)) {
-            asked.put(node.id(), node.outboundSinceMs());
-        }
+        return ahead.isEmpty() ? null : ahead.get(Math.floorMod(attempts++, ahead.size()));
     }
 
     /// {@return what this node must have, now that it knows the configuration of `source`}
@@ -157,10 +122,5 @@ public final class SyncRules {
             return own.mergedWith(theirs);
         }
         return theirs.version() > own.version() ? theirs : own;
-    }
-
-    /// {@return whether this node must send its configuration to `source`, which would not ask for it}
-    boolean mustSend(StoredConfiguration own, StoredConfiguration theirs, NodeView source) {
-        return foreign == null && isOlderRelease(source) && theirs.version() < own.version();
     }
 }

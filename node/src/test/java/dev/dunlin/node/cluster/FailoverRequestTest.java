@@ -64,7 +64,6 @@ class FailoverRequestTest {
                         0,
                         false,
                         null,
-                        false,
                         null,
                         null,
                         false);

@@ -7,15 +7,12 @@ import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.config.ConfigurationStamp;
-import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.ClusterHealth;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.stored.SyncRules.State;
 import dev.dunlin.node.testkit.ClusterViews;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -53,7 +50,6 @@ class SyncRulesTest {
                 heardMs,
                 false,
                 null,
-                false,
                 null,
                 null,
                 false);
@@ -106,22 +102,5 @@ class SyncRulesTest {
 
         assertThat(observe(heard(1, OWN))).isEqualTo(State.UNCONFIRMED);
         assertThat(observe(node(1, 0, OWN, NOW_MS + 1, 1))).isEqualTo(State.CURRENT);
-    }
-
-    @Test
-    void givenAMemberOfAnOlderRelease_whenItsLinkIsNew_thenItIsAskedOnceAndGetsWhatItLacks() {
-        NodeView older = heard(1, ConfigurationStamp.UNANNOUNCED);
-        assertThat(observe(older)).isEqualTo(State.UNCONFIRMED);
-        assertThat(rules.nextSource()).isEqualTo(older);
-        var own = StoredConfiguration.EMPTY.next(Map.of(), List.of());
-        assertThat(rules.mustSend(own, StoredConfiguration.EMPTY, older)).isTrue();
-
-        rules.asked(older);
-        assertThat(observe(older)).isEqualTo(State.CURRENT);
-        assertThat(rules.nextSource()).isNull();
-
-        NodeView back = node(1, 0, ConfigurationStamp.UNANNOUNCED, NOW_MS, 2);
-        assertThat(observe(back)).isEqualTo(State.CURRENT);
-        assertThat(rules.nextSource()).isEqualTo(back);
     }
 }

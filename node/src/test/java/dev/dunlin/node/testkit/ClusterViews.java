@@ -49,7 +49,6 @@ public final class ClusterViews {
                 0,
                 false,
                 null,
-                false,
                 null,
                 null,
                 false);

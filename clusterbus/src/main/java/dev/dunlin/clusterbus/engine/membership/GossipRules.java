@@ -120,8 +120,7 @@ public final class GossipRules {
         if (couldAnnounce && !announces) {
             return;
         }
-        ConfigurationStamp configuration =
-                sender.header.isKeeperCapable ? ConfigurationStamp.UNANNOUNCED : null;
+        ConfigurationStamp configuration = null;
         String hostname = null;
         String nodename = null;
         InternalSecret secret = null;

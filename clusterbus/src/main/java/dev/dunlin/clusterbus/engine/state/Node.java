@@ -294,7 +294,6 @@ public final class Node implements Comparable<Node> {
                             details.announcedMs,
                             details.replicates(),
                             details.size,
-                            header.lacksJson,
                             has(NodeFlags.NOADDR) ? lookup.lostAddress : null,
                             restart.position,
                             header.offsetIsCommitted);

@@ -56,13 +56,9 @@ public final class PeerHeader {
     /// When they stopped saying that.
     public long diskFreedMs;
 
-    /// Whether its last message came from a release of Dunlin without JSON. Only Dunlin has the short lease.
-    boolean lacksJson;
-
     public void received(BusHeader header, long nowMs) {
         MessageFlags flags = header.messageFlags();
         shortLease = flags.has(MessageFlags.SHORT_LEASE);
-        lacksJson = shortLease && !flags.has(MessageFlags.JSON);
         isKeeperCapable = flags.has(MessageFlags.KEEPER);
         isInSync = flags.has(MessageFlags.IN_SYNC);
         if (flags.has(MessageFlags.DISK_STUCK) != hasStuckDisk()) {

@@ -10,9 +10,6 @@ public record ConfigurationStamp(long version, int checksum) {
     /// That of a node that has stored nothing.
     public static final ConfigurationStamp EMPTY = new ConfigurationStamp(0, 0);
 
-    /// That of an older Dunlin release, which may store a configuration but does not announce it.
-    public static final ConfigurationStamp UNANNOUNCED = new ConfigurationStamp(-1, 0);
-
     /// {@return whether a node with this stamp lacks a change that a node with `other` has}
     public boolean lacks(ConfigurationStamp other) {
         return other.version > version || (other.version == version && other.checksum != checksum);

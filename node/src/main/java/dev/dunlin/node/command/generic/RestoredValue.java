@@ -10,7 +10,6 @@ import dev.dunlin.formats.rdb.VectorElements;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
-import dev.dunlin.node.command.support.JsonWriteGuard;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.type.LoadTarget;
 import dev.dunlin.node.type.TypeMethods;
@@ -78,9 +77,6 @@ final class RestoredValue {
         requireRoom(0);
         if (value instanceof RdbValue.Opaque(String module)) {
             throw Restoration.unsupported(Unsupported.module(module).message(null));
-        }
-        if (value instanceof RdbValue.Json) {
-            JsonWriteGuard.checkRestore(ctx);
         }
         var key = new LoadTarget.Key(drafts, 0, args.address(1), args.bytes(1), hash, expireAtMs);
         var to = new LoadTarget(keyspace.allocator(), ctx.values(), key, ref, this::requireRoom);

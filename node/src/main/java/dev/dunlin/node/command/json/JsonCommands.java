@@ -37,8 +37,6 @@ public final class JsonCommands {
         void run(JsonCall call, Args args, ReplyWriter reply);
     }
 
-    private final JsonWriteGuard guard = new JsonWriteGuard();
-
     /// Created by the node's first JSON command.
     private @Nullable JsonCall call;
 
@@ -87,7 +85,7 @@ public final class JsonCommands {
     private Command write(String name, int arity, KeySpec keys, JsonHandler handler, Flag... more) {
         Handler writing =
                 (ctx, args, reply) -> {
-                    guard.check(ctx, args);
+                    JsonWriteGuard.check(ctx, args);
                     run(handler, true, ctx, args, reply);
                 };
         Flag[] flags =

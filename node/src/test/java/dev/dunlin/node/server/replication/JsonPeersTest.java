@@ -9,14 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import dev.dunlin.base.cluster.NodeFlags;
-import dev.dunlin.base.cluster.NodeId;
-import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.clusterbus.wire.BusCodec;
-import dev.dunlin.clusterbus.wire.BusHeader;
-import dev.dunlin.clusterbus.wire.Gossip;
-import dev.dunlin.clusterbus.wire.MessageFlags;
-import dev.dunlin.clusterbus.wire.Ping;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.node.testkit.CheckedNodes;
@@ -24,15 +16,9 @@ import dev.dunlin.node.testkit.JsonDialectWrite;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.ExpectedErrors;
 import dev.dunlin.testkit.Judge;
-import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.RedisServer;
 import dev.dunlin.testkit.RespClient;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -45,70 +31,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/// JSON writes beside an earlier release, and from primaries of other products.
+/// JSON writes in the files of earlier releases, and from primaries of other products.
 @CheckedNodes
 class JsonPeersTest {
-    private static final NodeId MYSELF = new NodeId("a".repeat(40));
-    private static final NodeId MEMBER = new NodeId("b".repeat(40));
-    private static final String COPY_BY_RESTORE =
-            "EVAL return(redis.call('RESTORE',KEYS[1],0,redis.call('DUMP',KEYS[1]),'REPLACE')) 1 k";
-
     @TempDir private Path dir;
-
-    @Test
-    void givenAMemberOfAnEarlierRelease_whenJsonIsWritten_thenItIsRefusedUntilTheUpgrade()
-            throws Exception {
-        int busPort = Ports.free();
-        int memberPort = Ports.free();
-        Files.writeString(
-                dir.resolve("nodes.conf"),
-                """
-                %1$s :0@0 myself,master - 0 0 1 connected 0-16383
-                %2$s 127.0.0.1:%3$s@%3$s master - 0 0 0 connected
-                vars currentEpoch 1 lastVoteEpoch 0
-                """
-                        .formatted(MYSELF.value(), MEMBER.value(), memberPort));
-        try (Node node = TestNodes.ready(dir, "cluster-enabled yes", "cluster-port " + busPort)) {
-            Await.until("it serves", () -> line(node, "JSON.SET k $ 1").equals("+OK"));
-
-            ping(busPort, memberPort, MessageFlags.SHORT_LEASE);
-
-            Await.until("it refuses", () -> line(node, "JSON.SET k $ 1").contains(MEMBER.value()));
-            assertThat(line(node, "JSON.NUMINCRBY k $ 1")).contains("earlier release");
-            assertThat(line(node, COPY_BY_RESTORE)).contains("earlier release");
-            assertThat(line(node, "JSON.GET k")).isEqualTo("$1");
-
-            ping(busPort, memberPort, MessageFlags.SHORT_LEASE | MessageFlags.JSON);
-
-            Await.until("it accepts", () -> line(node, "JSON.SET k $ 2").equals("+OK"));
-            assertThat(line(node, COPY_BY_RESTORE)).isEqualTo("+OK");
-        }
-    }
-
-    private static void ping(int busPort, int memberPort, int flags) throws IOException {
-        var header =
-                new BusHeader(
-                        MEMBER,
-                        1,
-                        0,
-                        0,
-                        SlotSet.EMPTY,
-                        null,
-                        "127.0.0.1",
-                        memberPort,
-                        0,
-                        memberPort,
-                        NodeFlags.of(NodeFlags.PRIMARY),
-                        true,
-                        new MessageFlags(flags));
-        ByteBuf frame = Unpooled.buffer();
-        BusCodec.encode(new Ping(header, new Gossip(List.of(), List.of())), frame);
-        try (var link = new Socket(InetAddress.getLoopbackAddress(), busPort)) {
-            link.setSoTimeout(60_000);
-            link.getOutputStream().write(ByteBufUtil.getBytes(frame));
-            assertThat(link.getInputStream().read()).isNotNegative();
-        }
-    }
 
     @ParameterizedTest
     @ValueSource(strings = {"JSON.CLEAR k", "JSON.SET k $ []", "JSON.ARRTRIM k $ 1 -1"})

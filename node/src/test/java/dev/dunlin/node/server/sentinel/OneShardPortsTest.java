@@ -115,7 +115,7 @@ class OneShardPortsTest {
                     .contains(" addr=127.0.0.1:" + socket.getLocalPort() + " ");
         }
         try (var forger = new RawConnection(primaryPorts.getFirst())) {
-            forger.send("\0RELAY1" + "n".repeat(16) + "\r\n");
+            forger.send("\0RELAY2" + "n".repeat(16) + REPLICA_ID + "\r\n");
             assertThat(forger.hasReplyWithin(60_000)).isTrue();
             assertThat(forger.send("x".repeat(50)).isClosedByPeer()).isTrue();
         }
