@@ -56,7 +56,7 @@ await bye on 1 redis-cli -p 7001 get farewell
 
 echo "== the standby is promoted, and gets the archive's data"
 before=$(date -u +%FT%T.%3NZ)
-on 1 clusterctl standby promote --seed 127.0.0.1:7001 --accept-loss
+on 1 clusterctl standby promote --seed 127.0.0.1:7001 --accept-data-loss
 await OK on 1 redis-cli -p 7001 flushall
 await Wrote on 1 clusterctl restore /var/lib/dunlin-archive --to-time "$before" --seed 127.0.0.1:7001
 await bye on 1 redis-cli -p 7001 get farewell

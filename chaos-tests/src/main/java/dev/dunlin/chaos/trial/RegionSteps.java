@@ -81,7 +81,7 @@ record RegionSteps(Region east, Region west, Consumer<String> story) {
 
     private void promote() {
         east.destroy();
-        require("the promotion", succeeded(west.standby("promote --accept-loss")));
+        require("the promotion", succeeded(west.standby("promote --accept-data-loss")));
         awaitActive(west);
         write(west, "alone");
     }

@@ -109,9 +109,6 @@ final class StandbyCommand implements Callable<Integer> {
             description = "For promote: give up the writes that have not arrived, without asking.")
     boolean acceptDataLoss;
 
-    @Option(names = "--accept-loss", hidden = true)
-    boolean acceptLoss;
-
     @Option(
             names = "--dry-run",
             description = "For switchover, promote and rejoin: show the plan, and change nothing.")
@@ -442,7 +439,7 @@ final class StandbyCommand implements Callable<Integer> {
             throw new PlanShown();
         }
         Terminal terminal = session.terminal();
-        boolean consents = acceptDataLoss || acceptLoss || (yes && option.equals("--yes"));
+        boolean consents = acceptDataLoss || (yes && option.equals("--yes"));
         if (!consents
                 && !(terminal.interactive() && run.ask(() -> terminal.confirm(own, question)))) {
             throw new CliException(

@@ -142,7 +142,7 @@ class FollowerServiceTest {
         assertThat(check(source)).doesNotContain("FOLLOWER_", "STANDBY_", "ARCHIVE_");
 
         follower.stop();
-        standby.clusterctl(0, "standby", "promote", "--accept-loss");
+        standby.clusterctl(0, "standby", "promote", "--accept-data-loss");
         awaitFinding(standby, "STANDBY_MISSING");
         standby.clusterctl(0, "standby", "end", "--yes");
         assertThat(check(standby)).doesNotContain("STANDBY_");

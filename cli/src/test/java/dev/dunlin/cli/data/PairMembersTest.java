@@ -72,13 +72,13 @@ class PairMembersTest {
                 "it has asked", () -> rebuilt.run("INFO cluster").contains("answer:has-data"));
         assertThat(active(http)).isEqualTo(503);
 
-        west.clusterctl(0, "standby", "promote", "--accept-loss");
+        west.clusterctl(0, "standby", "promote", "--accept-data-loss");
 
         follower.awaitOutput("is fenced");
         assertThat(active(http)).isEqualTo(503);
         assertThatThrownBy(() -> rebuilt.run("SET lock 1")).hasMessageContaining("READONLY");
         assertThat(rebuilt.clusterctl(0, "standby", "status")).contains("is fenced");
-        rebuilt.clusterctl(4, "standby", "promote", "--accept-loss");
+        rebuilt.clusterctl(4, "standby", "promote", "--accept-data-loss");
         Object[] rejoin = {"standby", "rejoin", "--from", west.address(), "--yes", link};
         Object[] save = {"--save", temp.resolve("saved")};
         assertThat(rebuilt.clusterctl(2, rejoin)).contains("--save");
@@ -147,7 +147,7 @@ class PairMembersTest {
                 0, "standby", "rejoin", "--from", east.address(), "--yes", "--replace-standby");
         first.awaitOutput("is another cluster");
         west.clusterctl(4, "standby", "switchover", "--from", east.address(), "--yes");
-        west.clusterctl(0, "standby", "promote", "--accept-loss");
+        west.clusterctl(0, "standby", "promote", "--accept-data-loss");
 
         first.awaitOutput("is not its partner");
         awaitPair(second, third, east);
@@ -174,7 +174,7 @@ class PairMembersTest {
         third.clusterctl(0, rejoin);
         awaitPair(remote, third, east);
 
-        third.clusterctl(0, "standby", "promote", "--accept-loss");
+        third.clusterctl(0, "standby", "promote", "--accept-data-loss");
         remote.awaitOutput("this cluster has stepped down");
     }
 
@@ -196,7 +196,7 @@ class PairMembersTest {
         Background follower = follow(west, east);
         awaitPair(follower, west, east);
         east.clusterctl(0, "standby", "end", "--yes");
-        west.clusterctl(0, "standby", "promote", "--accept-loss");
+        west.clusterctl(0, "standby", "promote", "--accept-data-loss");
         follower.awaitOutput("Both accept writes");
         remote.awaitOutput("both clusters accept writes");
         assertThat(active(http)).as("it has left the pair").isEqualTo(200);
@@ -242,7 +242,7 @@ class PairMembersTest {
         awaitPair(follower, west, east);
         assertThat(west.clusterctl(4, "standby", "activate", "--yes")).contains("standby promote");
 
-        west.clusterctl(0, "standby", "promote", "--accept-loss");
+        west.clusterctl(0, "standby", "promote", "--accept-data-loss");
         follower.awaitOutput("standby-remote-demotion no");
         west.run("SET a 1");
         east.run("SET a 1");
@@ -264,7 +264,7 @@ class PairMembersTest {
         Background ofClone = follow(clone, east);
         awaitPair(ofClone, clone, east);
 
-        clone.clusterctl(0, "standby", "promote", "--accept-loss");
+        clone.clusterctl(0, "standby", "promote", "--accept-data-loss");
 
         ofClone.await(
                 "it has decided",

@@ -129,7 +129,7 @@ class StandbyTest {
 
         assertThat(west.clusterctl(4, "standby", "end", "--yes"))
                 .contains("standby promote --seed " + west.address());
-        west.clusterctl(0, "standby", "promote", "--accept-loss");
+        west.clusterctl(0, "standby", "promote", "--accept-data-loss");
         for (TestServers cluster : List.of(east, west)) {
             cluster.clusterctl(0, "standby", "end", "--yes");
             assertThat(cluster.clusterctl(0, "standby", "status")).contains("has no standby");
@@ -290,7 +290,7 @@ class StandbyTest {
 
         assertThat(west.clusterctl(10, "standby", "promote"))
                 .contains("MAY LACK WRITES SINCE", "passes the check /active");
-        west.clusterctl(0, "standby", "promote", "--accept-loss");
+        west.clusterctl(0, "standby", "promote", "--accept-data-loss");
         west.run("SET later 1");
         assertThat(active(ports.get(2))).isEqualTo(200);
         follower =

@@ -19,7 +19,7 @@ final class MemberRules {
 
     private MemberRules() {}
 
-    /// {@return the id on which all primaries agree; empty if there is none, as during an upgrade}
+    /// {@return the id on which all primaries agree; empty if there is none, as before the cluster has drawn it}
     static String idOf(PrimaryReports cluster) {
         List<String> ids =
                 cluster.owners().stream()
@@ -50,11 +50,11 @@ final class MemberRules {
                                 shard.feed().member().clusterId().equals(partner.clusterId()));
     }
 
-    /// {@return whether the other may be the partner of a cluster} Nodes of an earlier release cannot say who they are.
+    /// {@return whether the other may be the partner of a cluster} It may if no primary of it has answered.
     static boolean admits(PrimaryReports member, PrimaryReports candidate) {
         return !partnerOf(member).isKnown()
                 || names(member, candidate)
-                || candidate.owners().stream().noneMatch(shard -> shard.feed().member().aware());
+                || candidate.owners().isEmpty();
     }
 
     static boolean arePair(PrimaryReports own, PrimaryReports other) {
@@ -75,7 +75,7 @@ final class MemberRules {
         }
         Partner partner = partnerOf(cluster).naming(id, seeds);
         return cluster.owners().stream()
-                .filter(shard -> shard.feed().member().aware() && shard.pairing().isInPair())
+                .filter(shard -> shard.pairing().isInPair())
                 .filter(shard -> !partnerOf(shard).merge(partner).equals(partnerOf(shard)))
                 .map(shard -> new Note(shard, "PARTNER", partner.encode()))
                 .toList();

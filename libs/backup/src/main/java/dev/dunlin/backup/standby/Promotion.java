@@ -139,7 +139,7 @@ public final class Promotion {
                                 " first, if clients are to write to it"));
             }
             for (NodeReport primary : report.owners()) {
-                if (primary.pairing().equals(Pairing.NONE) && primary.feed().member().aware()) {
+                if (primary.pairing().equals(Pairing.NONE)) {
                     ShardLink.open(cluster.servers(), primary.address(), open)
                             .link()
                             .call(

@@ -86,10 +86,8 @@ final class ShardLink {
 
     /// See [SwitchoverAction.Claim].
     void claim(String run, boolean toDisk) throws IOException {
-        // An earlier release answers with a syntax error.
         if (link.attempt("STANDBY", "PAIR", report.pairing().encode(), "CLAIM", run)
-                        instanceof Link.Refusal refusal
-                && !refusal.text().startsWith("ERR ")) {
+                instanceof Link.Refusal refusal) {
             throw link.error("the switchover", refusal);
         }
         var _ = refresh();

@@ -21,7 +21,6 @@ sealed interface SwitchoverAction {
     record CopyUsers() implements SwitchoverAction {}
 
     /// Claims the generation of the standby's shard of slot 0, and reads its report, which names the first claim.
-    /// It succeeds without a claim on a node of an earlier release.
     record Claim(String run, Wait until) implements SwitchoverAction {}
 
     /// Changes roles in one cluster, all at once, and reads the reports of these shards.

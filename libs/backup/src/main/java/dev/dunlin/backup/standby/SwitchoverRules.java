@@ -90,7 +90,7 @@ final class SwitchoverRules {
     /// Whether this run has begun the switchover.
     private boolean began;
 
-    /// Whether this run has the claim to its generation. Nodes of earlier releases store none.
+    /// Whether this run has the claim to its generation.
     private boolean claimed;
 
     /// Whether it has left a generation to another run. It does so once, so that two runs cannot race for ever.
@@ -280,7 +280,7 @@ final class SwitchoverRules {
         SwitchoverView.requireReplicas(decider);
         String first = decider.state().notes().claim();
         claimed = first.equals(run);
-        if (claimed || first.isEmpty()) {
+        if (claimed) {
             return State.DEMOTE;
         }
         requireUndisturbed(!cameSecond);

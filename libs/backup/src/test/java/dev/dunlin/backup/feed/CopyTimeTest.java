@@ -7,6 +7,7 @@ import dev.dunlin.backup.log.LogRecord;
 import dev.dunlin.backup.run.Notices;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.ClusterRole;
 import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.base.feed.StandbyPosition;
@@ -45,7 +46,7 @@ class CopyTimeTest {
                         0,
                         0,
                         timeMs,
-                        new FeedReport.Shape(false, 1, true, false, 0, 0, false));
+                        new FeedReport.Shape(false, 1, true, false, 0, 0, false), new FeedReport.Member("", false, false, true, ClusterRole.NONE));
         assertThat(rules.connect(report)).isNotNull();
         var records =
                 new FeedRecords(report, rules, new Gaps(), new Notices(new Progress(_ -> {})));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.ClusterRole;
 import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.base.feed.StandbyPosition;
@@ -27,7 +28,7 @@ class PrimaryReportsTest {
                         0,
                         0,
                         1,
-                        shape);
+                        shape, new FeedReport.Member("", false, false, true, ClusterRole.NONE));
         var primary = new NodeReport(new HostPort("127.0.0.1", 7001), feed, 0);
 
         assertThat(PrimaryReports.of(List.of(), null).notWhole())

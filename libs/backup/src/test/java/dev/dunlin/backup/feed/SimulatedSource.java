@@ -4,6 +4,7 @@ package dev.dunlin.backup.feed;
 import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.SlotOrigin;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.ClusterRole;
 import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.base.feed.FeedTransfer;
@@ -73,7 +74,7 @@ final class SimulatedSource {
                     0,
                     backlogStart,
                     serial,
-                    new FeedReport.Shape(false, 1, true, false, 1, 1, false));
+                    new FeedReport.Shape(false, 1, true, false, 1, 1, false), new FeedReport.Member("", false, false, true, ClusterRole.NONE));
         }
 
         private void store(FeedState changed) {

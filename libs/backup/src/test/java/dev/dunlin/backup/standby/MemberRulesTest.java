@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A cluster is written as `e>w active,2,true keys`: its id, the partner that it names, its role, and further facts.
-/// The id `?` is that of an earlier release. A slash separates the roles of shards.
+/// The id is empty until the cluster has drawn it. A slash separates the roles of shards.
 class MemberRulesTest {
     private static PrimaryReports cluster(String text) {
         List<String> words = List.of(text.split(" ", -1));
@@ -81,10 +81,7 @@ class MemberRulesTest {
                 new StandbyPosition.Part(
                         slots, words.contains("keys") ? 1 : 0, SlotSet.EMPTY, cursor);
         var member =
-                ids[0].equals("?")
-                        ? FeedReport.Member.UNAWARE
-                        : new FeedReport.Member(
-                                true,
+                new FeedReport.Member(
                                 ids[0].repeat(40),
                                 words.contains("asks"),
                                 !words.contains("keys"),
@@ -159,7 +156,7 @@ class MemberRulesTest {
                     t -                           | e>w active,1,false      | OWN fenced
                     t fenced                      | e>w active,1,false      | wait NOTHING
                     t - keys                      | e>w active,1,false      | wait REPAIR
-                    t - keys                      | ? active,1,false        | wait REPAIR
+                    t - keys                      | >w active,1,false       | wait REPAIR
                     t>e standby,1,false --accept  | e>w active,1,false      | wait REPAIR
                     t>e active,2,true             | e>w active,1,false      | wait REPAIR
                     >e active,2,true              | e>w active,1,false      | wait REPAIR
@@ -210,10 +207,9 @@ class MemberRulesTest {
                     w>e active,3,true             | e>w active,3,false      | OTHER demoted
                     e>w active,3,true             | w>e active,3,true/demoted,3,true | OTHER demoted
                     e>w active,3,true             | e>w active,3,true       | wait REPAIR
-                    # An upgrade
-                    ? standby,1,false             | ? active,1,false        | follow
-                    w>e standby,1,false keys      | ? active,1,false        | follow
-                    ? active,2,true               | e>w active,1,false      | OTHER demoted
+                    # Neither has named the other yet
+                    w standby,1,false             | e active,1,false        | follow
+                    w active,2,true               | e active,1,false        | OTHER demoted
                     """)
     void givenTwoClusters_whenAFollowerDecides_thenOnlyAMemberStopsOrFollowsAnother(
             String own, String other, String expected) throws BackupException {
@@ -264,8 +260,8 @@ class MemberRulesTest {
                 "e active,1,false | w standby,1,false | 1",
                 "e>w active,1,false | w standby,1,false | 0",
                 "e active,1,false/down | w standby,1,false | 0",
-                "e active,1,false | ? standby,1,false | 0",
-                "? active,1,false | w standby,1,false | 0",
+                "e active,1,false | >e standby,1,false | 0",
+                
                 "e active,1,false | e standby,1,false | 0",
             })
     void givenAPair_whenBothCanSayWhoTheyAre_thenEachShardLearnsItsPartnerOnce(
@@ -279,7 +275,7 @@ class MemberRulesTest {
             delimiter = '|',
             value = {
                 "e>w active,1,false | w>e active,2,true | p,demoted,2,true | false",
-                "? demoted,2,true | ? active,2,true | p,demoted,2,true | false",
+                "e demoted,2,true | w active,2,true | p,demoted,2,true | false",
                 "e>w active,1,false | w>n active,2,true | p,demoted,2,true | true",
                 "e fenced | w>e active,2,true | 0,demoted,0,false | false",
                 "n - | w active,2,true | 0,demoted,0,false | true",

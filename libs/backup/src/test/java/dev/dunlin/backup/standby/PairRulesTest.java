@@ -8,6 +8,7 @@ import dev.dunlin.backup.feed.PrimaryReports;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.ClusterRole;
 import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.base.feed.Pairing;
@@ -59,7 +60,7 @@ class PairRulesTest {
                         0,
                         0,
                         1,
-                        new FeedReport.Shape(false, 1, true, false, 0, 0, false)),
+                        new FeedReport.Shape(false, 1, true, false, 0, 0, false), new FeedReport.Member("", false, false, true, ClusterRole.NONE)),
                 0);
     }
 

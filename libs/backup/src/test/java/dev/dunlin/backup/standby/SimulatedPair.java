@@ -51,9 +51,6 @@ final class SimulatedPair {
     final Random random;
     final Bug bug;
 
-    /// False for nodes of an earlier release.
-    final boolean storesClaims;
-
     private final List<SimulatedShard> standby;
     private final List<SimulatedShard> old;
     private final List<SimulatedShard> all;
@@ -69,8 +66,7 @@ final class SimulatedPair {
     private int writes;
     private int runs;
 
-    SimulatedPair(Random random, Bug bug, boolean storesClaims) {
-        this.storesClaims = storesClaims;
+    SimulatedPair(Random random, Bug bug) {
         this.random = random;
         this.bug = bug;
         var active = new Pairing("p", Pairing.Role.ACTIVE, 1, random.nextBoolean());

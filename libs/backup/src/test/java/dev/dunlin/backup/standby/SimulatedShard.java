@@ -6,6 +6,7 @@ import dev.dunlin.backup.feed.FeedPosition;
 import dev.dunlin.backup.feed.NodeReport;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.ClusterRole;
 import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.base.feed.Pairing;
@@ -103,7 +104,7 @@ final class SimulatedShard {
                         0,
                         0,
                         nowMs,
-                        shape),
+                        shape, new FeedReport.Member("", false, false, true, ClusterRole.NONE)),
                 0);
     }
 

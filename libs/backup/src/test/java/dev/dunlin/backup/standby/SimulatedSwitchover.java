@@ -181,13 +181,11 @@ final class SimulatedSwitchover {
 
     private void claim(Connection link, String run) {
         SimulatedShard shard = link.shard;
-        if (pair.storesClaims) {
-            if (!shard.role().equals(link.report.pairing())) {
-                reply(link, false);
-                return;
-            }
-            shard.claim(run);
+        if (!shard.role().equals(link.report.pairing())) {
+            reply(link, false);
+            return;
         }
+        shard.claim(run);
         refresh(link, shard.role());
         link.awaitedOffset = shard.lossless || shard.replicaOnline() ? shard.offset() : 0;
         await(link, WAIT_MS_MAX);

@@ -36,8 +36,7 @@ class SwitchoverSimulationTest {
 
     private static SimulatedPair pair(long seed, Bug bug) {
         // The first numbers of Random hardly differ for small seeds.
-        return new SimulatedPair(
-                new Random(new SplittableRandom(seed).nextLong()), bug, seed % 5 != 0);
+        return new SimulatedPair(new Random(new SplittableRandom(seed).nextLong()), bug);
     }
 
     private SimulatedSwitchover interrupt(SimulatedPair pair, boolean undo, State stop) {

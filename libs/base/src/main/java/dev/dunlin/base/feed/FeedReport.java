@@ -26,49 +26,20 @@ public record FeedReport(
         Shape shape,
         Member member) {
 
-    /// The report of a release that does not know the members of a pair.
-    public FeedReport(
-            FeedState state,
-            StandbyPosition position,
-            boolean primary,
-            SlotSet slots,
-            boolean serves,
-            long offset,
-            int database,
-            long backlogStart,
-            long timeMs,
-            Shape shape) {
-        this(
-                state,
-                position,
-                primary,
-                slots,
-                serves,
-                offset,
-                database,
-                backlogStart,
-                timeMs,
-                shape,
-                Member.UNAWARE);
-    }
-
     /// What tells a member of a pair from another cluster.
     ///
-    /// @param aware false for an earlier release, which says none of this and stores no [Partner]
     /// @param clusterId empty until the cluster has drawn it
     /// @param asksPartner `standby-ask-partner`
     /// @param empty whether the node is known to have no keys
     /// @param remoteDemotion `standby-remote-demotion`
     /// @param clusterRole what the node has in nodes.conf
     public record Member(
-            boolean aware,
             String clusterId,
             boolean asksPartner,
             boolean empty,
             boolean remoteDemotion,
             ClusterRole clusterRole) {
-        public static final Member UNAWARE =
-                new Member(false, "", false, false, true, ClusterRole.NONE);
+        
 
         public Member {
             if (!clusterId.isEmpty() && !Ids.valid(clusterId)) {
@@ -77,20 +48,14 @@ public record FeedReport(
         }
 
         private static Member of(Fields fields) {
-            return fields.optional("cluster")
-                    .map(id ->
-                            new Member(
-                                    true,
-                                    id,
-                                    fields.flag("asks-partner"),
-                                    fields.flag("empty"),
-                                    fields.optional("remote-demotion")
-                                            .map(Boolean::parseBoolean)
-                                            .orElse(true),
-                                    fields.optional("cluster-role")
-                                            .map(ClusterRole::parse)
-                                            .orElse(ClusterRole.NONE)))
-                    .orElse(UNAWARE);
+            return new Member(
+                    fields.text("cluster"),
+                    fields.flag("asks-partner"),
+                    fields.flag("empty"),
+                    fields.optional("remote-demotion").map(Boolean::parseBoolean).orElse(true),
+                    fields.optional("cluster-role")
+                            .map(ClusterRole::parse)
+                            .orElse(ClusterRole.NONE));
         }
 
         private Fields addTo(Fields fields) {
@@ -100,11 +65,9 @@ public record FeedReport(
             if (!clusterRole.equals(ClusterRole.NONE)) {
                 fields.add("cluster-role", clusterRole.encode());
             }
-            return aware
-                    ? fields.add("cluster", clusterId)
-                            .add("asks-partner", asksPartner)
-                            .add("empty", empty)
-                    : fields;
+            return fields.add("cluster", clusterId)
+                    .add("asks-partner", asksPartner)
+                    .add("empty", empty);
         }
     }
 
@@ -147,7 +110,7 @@ public record FeedReport(
                 Member.of(fields));
     }
 
-    /// {@return the text that is stored and sent}
+    /// {@return the text that is sent}
     public String encode() {
         Fields fields =
                 new Fields()

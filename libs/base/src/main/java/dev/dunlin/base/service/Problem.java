@@ -127,7 +127,7 @@ public record Problem(Kind kind, Advice statement, Advice advice, Code code) {
     static Problem parse(String text, List<String> typed) {
         String[] parts = Fields.split(text, "/", 3);
         String what = URLDecoder.decode(parts[1], UTF_8);
-        // Followers of 1.1.0 send no code, and nodes of 1.1.0 drop it.
+        // A follower also reports this as its reason to wait, which has no code.
         Code byText = what.startsWith(BOTH_ACTIVE) ? Code.BOTH_ACTIVE : Code.NONE;
         return new Problem(
                 Stream.of(Kind.values())

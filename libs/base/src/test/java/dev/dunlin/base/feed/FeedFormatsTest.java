@@ -80,8 +80,7 @@ class FeedFormatsTest {
                         2,
                         1100,
                         new FeedReport.Shape(false, 16, true, false, 2, 1, true),
-                        new FeedReport.Member(
-                                true, "a".repeat(40), true, false, true, ClusterRole.NONE));
+                        new FeedReport.Member("a".repeat(40), true, false, true, ClusterRole.NONE));
 
         assertThat(POSITION.encode()).isEqualTo(golden("position"));
         assertThat(report.encode()).isEqualTo(golden("report"));
@@ -111,23 +110,15 @@ class FeedFormatsTest {
     }
 
     @Test
-    void givenTheReportOfAnEarlierRelease_whenRead_thenNothingIsLostAndNoMemberIsKnown()
+    void givenAStateAndAPositionThat3d15536bHasStored_whenRead_thenNothingIsLost()
             throws IOException {
-        FeedReport report = FeedReport.parse(golden("3d15536b/report"));
-
-        assertThat(report.encode()).isEqualTo(golden("3d15536b/report"));
-        assertThat(report.member()).isEqualTo(FeedReport.Member.UNAWARE);
-        assertThat(report.state().notes()).isEqualTo(FeedNotes.NONE);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"state", "state-fenced", "position", "report"})
-    void givenAPresentText_whenAnEarlierReleaseReadsIt_thenItFindsItsLinesAndFields(String name)
-            throws IOException {
-        String old = golden("3d15536b/" + name);
-
-        assertThat(golden(name).lines().count()).isEqualTo(old.lines().count());
-        assertThat(golden(name).split("[;\n]", -1)).containsSubsequence(old.split("[;\n]", -1));
+        for (String name : List.of("3d15536b/state", "3d15536b/state-fenced")) {
+            FeedState state = FeedState.parse(golden(name));
+            assertThat(state.encode()).isEqualTo(golden(name));
+            assertThat(state.notes()).isEqualTo(FeedNotes.NONE);
+        }
+        assertThat(StandbyPosition.parse(golden("3d15536b/position")).encode())
+                .isEqualTo(golden("3d15536b/position"));
     }
 
     @ParameterizedTest

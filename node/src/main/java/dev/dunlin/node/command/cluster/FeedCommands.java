@@ -151,7 +151,6 @@ public final class FeedCommands {
     private static FeedReport.Member memberOf(CommandContext ctx, ClusterMember member) {
         ClusterIdentity identity = member.view().identity();
         return new FeedReport.Member(
-                true,
                 identity == null ? "" : identity.id(),
                 ChangeFeed.asksPartner(ctx.services().settings()),
                 ctx.keyspace().isEmpty(),
