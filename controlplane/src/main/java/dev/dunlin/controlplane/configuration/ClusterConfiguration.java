@@ -22,19 +22,9 @@ public record ClusterConfiguration(
         StoredConfiguration stored,
         Map<HostPort, NodeConfiguration> nodes,
         Set<HostPort> primaries) {
-    /// Leaves out deleted users where an older release still lists them, off and without rights.
+    /// Sorts the nodes.
     public ClusterConfiguration {
-        var shown = new TreeMap<HostPort, NodeConfiguration>();
-        List<ConfigItem> deleted = stored.deletedUsers();
-        nodes.forEach((address, node) -> {
-            var values = new TreeMap<>(node.values());
-            for (ConfigItem user : deleted) {
-                values.computeIfPresent(
-                        user, (_, rules) -> UserRules.isReset(rules) ? null : rules);
-            }
-            shown.put(address, new NodeConfiguration(values, node.unreadable()));
-        });
-        nodes = shown;
+        nodes = new TreeMap<>(nodes);
     }
 
     /// {@return what the nodes would have with `next`} A removed setting is left out where a node has not said what it would be.

@@ -69,11 +69,6 @@ public final class UserRules {
         return words(rules).stream().anyMatch("off"::equalsIgnoreCase);
     }
 
-    /// {@return whether these are the rules that `reset` leaves}
-    static boolean isReset(String rules) {
-        return isOff(rules) && passwords(rules).isEmpty() && !grantsCommands(rules);
-    }
-
     static boolean grantsCommands(String rules) {
         return rights(rules).stream().anyMatch(rule -> rule.startsWith("+"));
     }

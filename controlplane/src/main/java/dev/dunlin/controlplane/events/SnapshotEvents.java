@@ -129,7 +129,7 @@ final class SnapshotEvents {
         }
         String cause = reported ? info.getOrDefault("promotion_cause", "unknown") : "unknown";
         long durationMs = reported ? Info.number(info, "promotion_duration_ms", -1) : -1;
-        WriteLoss loss = reported ? WriteLoss.ofPromotion(info, old) : WriteLoss.UNKNOWN;
+        WriteLoss loss = reported ? WriteLoss.ofPromotion(info) : WriteLoss.UNKNOWN;
         String formerName =
                 now.topology()
                         .node(former)

@@ -2,7 +2,6 @@
 package dev.dunlin.controlplane.events;
 
 import dev.dunlin.base.cluster.Info;
-import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
@@ -27,35 +26,18 @@ record WriteLoss(Kind kind, long dataMs, long missedBytes) {
     }
 
     /// @param info of a node that reports a promotion
-    /// @param earlier its INFO before that; empty if there is none
-    static WriteLoss ofPromotion(Map<String, String> info, Map<String, String> earlier) {
+    static WriteLoss ofPromotion(Map<String, String> info) {
         Kind kind =
                 switch (info.getOrDefault("promotion_loss", "")) {
                     case "none" -> Kind.NONE;
                     case "possible" -> Kind.POSSIBLE;
                     case "accepted" -> Kind.ACCEPTED;
-                    default ->
-                            "planned".equals(info.get("promotion_cause"))
-                                    ? Kind.NONE
-                                    : byRecord(
-                                            DurabilityStatus.of(info),
-                                            DurabilityStatus.of(earlier));
+                    default -> Kind.UNKNOWN;
                 };
         return new WriteLoss(
                 kind,
                 Info.number(info, "promotion_data_time_ms", -1),
                 Info.number(info, "promotion_missed_bytes", 0));
-    }
-
-    /// For earlier releases. The shard may have become lossless after the promotion, so its present record alone proves nothing.
-    private static Kind byRecord(DurabilityStatus now, DurabilityStatus earlier) {
-        if (!now.isLossless()) {
-            return Kind.POSSIBLE;
-        }
-        if (!earlier.isLossless()) {
-            return Kind.UNKNOWN;
-        }
-        return now.lossesAccepted() == earlier.lossesAccepted() ? Kind.NONE : Kind.ACCEPTED;
     }
 
     String text() {

@@ -242,13 +242,14 @@ public final class KubernetesPlatform implements Platform {
         if (pod == null) {
             return;
         }
-        if (!Readiness.isPodReady(pod) || !evict(name)) {
+        if (Readiness.isPodReady(pod)) {
+            evict(name);
+        } else {
             call(() -> client.pods().inNamespace(namespace).withName(name).delete());
         }
     }
 
-    /// {@return false if the Role does not allow evictions, as that of an older chart}
-    private boolean evict(String pod) throws IOException {
+    private void evict(String pod) throws IOException {
         // The client would retry a refused eviction, when the reasons to choose this pod may no
         // longer hold.
         var once =
@@ -269,17 +270,10 @@ public final class KubernetesPlatform implements Platform {
                     .inNamespace(namespace)
                     .withName(pod)
                     .evict(eviction)) {
-                return true;
+                return;
             }
         } catch (KubernetesClientException e) {
-            if (e.getCode() != FORBIDDEN) {
-                throw failure(e);
-            }
-            LOG.warn(
-                    "eviction is forbidden, deleting the pod regardless of its disruption budget; upgrade the chart pod={} failure={}",
-                    pod,
-                    e.getMessage());
-            return false;
+            throw failure(e);
         }
         throw new NotNow("the disruption budget does not allow a restart of " + pod + " yet");
     }
@@ -373,13 +367,7 @@ public final class KubernetesPlatform implements Platform {
         String shard = names.shard(number);
         for (String pod : names.pods(number)) {
             own(owner, () -> client.services().inNamespace(namespace).withName(pod));
-            try {
-                own(
-                        owner,
-                        () -> client.services().inNamespace(namespace).withName(pod + "-external"));
-            } catch (Forbidden _) {
-                // The Role is that of an older chart, which made no such Service.
-            }
+            own(owner, () -> client.services().inNamespace(namespace).withName(pod + "-external"));
         }
         own(
                 owner,

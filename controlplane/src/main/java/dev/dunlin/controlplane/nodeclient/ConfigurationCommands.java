@@ -158,18 +158,10 @@ public record ConfigurationCommands(NodeClient client) {
 
     /// Throws unless the node would accept this version.
     ///
-    /// @return the settings and users of `next` and those that it removes, as the node would show them; nothing from an older release
+    /// @return the settings and users of `next` and those that it removes, as the node would show them
     public Map<ConfigItem, String> check(HostPort node, StoredConfiguration next)
             throws NodeException {
-        Reply reply;
-        try {
-            reply = client.ask(node, "STOREDCONFIG", "CHECK", next.text(), "VALUES");
-        } catch (NodeException e) {
-            if (!e.text().contains("wrong number of arguments")) {
-                throw e;
-            }
-            reply = client.ask(node, "STOREDCONFIG", "CHECK", next.text());
-        }
+        Reply reply = client.ask(node, "STOREDCONFIG", "CHECK", next.text(), "VALUES");
         var values = new TreeMap<ConfigItem, String>();
         reply.fields()
                 .forEach((key, value) -> {

@@ -131,6 +131,7 @@ class EventTimesTest {
         if (member.promotedMs != NEVER) {
             info.put("promotions", "1");
             info.put("promotion_cause", "failure");
+            info.put("promotion_loss", "possible");
             info.put("promotion_replaced", a.id.value());
             info.put("promotion_ms_ago", Long.toString(atMs - member.promotedMs));
         }

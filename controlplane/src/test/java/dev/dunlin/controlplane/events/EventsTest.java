@@ -43,6 +43,8 @@ class EventsTest {
                     "1",
                     "promotion_cause",
                     "failure",
+                    "promotion_loss",
+                    "possible",
                     "promotion_replaced",
                     A.value(),
                     "promotion_ms_ago",
@@ -286,21 +288,17 @@ class EventsTest {
         "none,     1, 1, false, no acknowledged write was lost",
         "accepted, 0, 1, true,  a loss was accepted. It had the writes up to about 1970-01-01T00:00:07Z",
         "possible,  , 0, true,  any writes that it had not received are lost",
-        ",         1, 1, false, no acknowledged write was lost",
-        ",         0, 1, true,  a loss was accepted. The age of its data is not known",
-        ",          , 0, true,  it is not known whether writes were lost"
+        "later,    1, 1, true,  it is not known whether writes were lost"
     })
     void givenAShardThatIsLosslessNow_whenItHasFailedOver_thenTheEventSaysWhatIsKnown(
-            @Nullable String reported,
+            String reported,
             @Nullable String lossesBefore,
             String losses,
             String possibleLoss,
             String text) {
         Map<String, String> before = withLosses(Map.of("run_id", "1"), lossesBefore);
         Map<String, String> after = withLosses(PROMOTED, losses);
-        if (reported != null) {
-            after.putAll(Map.of("promotion_loss", reported, "promotion_data_time_ms", "7500"));
-        }
+        after.putAll(Map.of("promotion_loss", reported, "promotion_data_time_ms", "7500"));
 
         Event event =
                 only(

@@ -298,13 +298,13 @@ class KubernetesPlatformTest {
     }
 
     @Test
-    void givenTheRoleOfAnOlderChart_whenAReadyPodIsRestarted_thenItIsDeleted() throws IOException {
+    void givenNoRightToEvict_whenAReadyPodIsRestarted_thenItIsNotDeleted() throws IOException {
         String pod = readyPod();
         api.refused.put("POST " + pod + "/eviction", 403);
 
-        platform.restart(place(2, 1));
+        assertThatThrownBy(() -> platform.restart(place(2, 1))).isInstanceOf(IOException.class);
 
-        assertThat(api.changes).endsWith("DELETE " + pod);
+        assertThat(api.changes).doesNotContain("DELETE " + pod);
     }
 
     /// {@return its path}
