@@ -185,9 +185,7 @@ public final class LoadRecorder {
                 return new Answer(
                         refusal.text().startsWith("NOPERM")
                                 ? "the user " + servers.user() + " lacks +cluster|durability"
-                                : refusal.text().startsWith("ERR syntax error")
-                                        ? "nodes of Dunlin 1.2.0 and earlier do not record loads"
-                                        : node + " answers " + refusal.text(),
+                                : node + " answers " + refusal.text(),
                         false);
             }
             return new Answer("", false);

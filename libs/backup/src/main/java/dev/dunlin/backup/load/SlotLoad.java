@@ -118,7 +118,7 @@ public final class SlotLoad {
                 .hidesLog();
     }
 
-    /// A node remembers its imports from the first hold on. An earlier release knows them only until the recovery has ended them.
+    /// A node remembers its imports from the first hold on. Before that, and on Redis and Valkey, only CLUSTER NODES shows them.
     private SlotSet migratedTo(List<Shard> shards) throws IOException {
         var found = SlotSet.builder();
         for (Shard shard : shards) {

@@ -92,11 +92,11 @@ public final class RestoreHold {
         return possible;
     }
 
-    /// {@return whether a hold hides a log too} An earlier release would serve its waiting clients, and send keyspace notifications.
+    /// {@return whether a hold hides a log too} A Redis or Valkey replica would serve its clients, and send keyspace notifications.
     public boolean hidesLog() {
         return possible
                 && nodes.values().stream()
-                        .allMatch(info -> info.fields().containsKey(SlotHold.COMMAND_FIELD));
+                        .allMatch(info -> info.fields().containsKey(SlotHold.SERIAL_FIELD));
     }
 
     /// {@return whether an archive or a standby follows the target}
@@ -140,8 +140,6 @@ public final class RestoreHold {
         try (Servers impatient = servers.impatient(SILENCE_MAX)) {
             for (var node : nodes.entrySet()) {
                 Map<String, String> info = node.getValue().fields();
-                Object command =
-                        info.containsKey(SlotHold.COMMAND_FIELD) ? SlotHold.RESTORE : List.of();
                 try {
                     if (info.containsKey(SlotHold.SERIAL_FIELD)) {
                         impatient.ask(
@@ -153,7 +151,7 @@ public final class RestoreHold {
                                                 "HOLD-SLOTS",
                                                 serial,
                                                 slots,
-                                                command));
+                                                SlotHold.RESTORE));
                     }
                 } catch (BackupException e) {
                     if (primaries.contains(node.getKey())) {
