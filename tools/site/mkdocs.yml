@@ -33,7 +33,7 @@ markdown_extensions:
           class: mermaid
           format: !!python/name:pymdownx.superfences.fence_code_format
 
-# The pages directly in docs/ are the index, and those that lead from an old link to its new page.
+# The pages directly in docs/ are the index and the plan.
 not_in_nav: |
   /docs/*.md
   /docs/adr/0*
