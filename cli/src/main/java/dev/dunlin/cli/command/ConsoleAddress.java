@@ -13,7 +13,7 @@ import java.util.Optional;
 final class ConsoleAddress {
     private ConsoleAddress() {}
 
-    /// {@return its URL; empty if the running control plane is of a release without a console}
+    /// {@return its URL; empty if the running control plane has no console}
     static Optional<String> of(Connection connection) {
         return connection.call(ConsoleAddress::ask);
     }

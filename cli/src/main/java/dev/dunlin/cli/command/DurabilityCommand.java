@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "",
-            "Refused (exit 4) if a node is a redis-server or an older Dunlin.",
+            "Refused (exit 4) if a node runs Redis or Valkey.",
             "",
             "With a control plane, showing the state needs the role viewer, and a switch",
             "needs admin. For a switch, the nodes' user needs +config|set.",

@@ -74,7 +74,7 @@ final class NameCommand implements Callable<Integer> {
                     common.output,
                     cluster.isKnown()
                             ? StatusView.identity(cluster)
-                            : "The cluster has no id. It gets one when it is up, unless it runs Redis or an earlier release.\n",
+                            : "The cluster has no id. It gets one when it is up, unless it runs Redis or Valkey.\n",
                     document);
         }
         return ExitCode.OK.status();

@@ -202,7 +202,7 @@ final class RecoverCommand implements Callable<Integer> {
                 .toList();
     }
 
-    /// {@return the same for Redis and earlier releases, which report no loss}
+    /// {@return the same for Redis and Valkey, which report no loss}
     private List<String> emptySlots(String place, ClusterStatus status) {
         var slots =
                 status.getNodesList().stream()

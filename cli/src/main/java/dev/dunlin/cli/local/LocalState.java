@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param nodeTimeoutMs `cluster-node-timeout` of every node
 /// @param inProcess whether one process hosts all nodes
 /// @param created whether the nodes have been joined into one cluster
-/// @param home the root of the copy of Dunlin that made the cluster; null when an older clusterctl
-///     made it
+/// @param home the root of the copy of Dunlin that made the cluster; absent in the files of early releases
 /// @param appendfsync that directive of every node, which then also has `appendonly yes`; null for neither
 /// @param directives further directives of every node, by name
 /// @param processes the nodes in order of their ports, and the control plane

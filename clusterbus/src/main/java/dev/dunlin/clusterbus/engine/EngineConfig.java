@@ -107,8 +107,8 @@ public record EngineConfig(
         return Math.min(pingIntervalMs, Math.max(100, nodeTimeoutMs / 10));
     }
 
-    /// How long another primary may serve on an answer of ours. Older versions take half a node
-    /// timeout, so that is assumed of every node that does not say otherwise.
+    /// How long another primary may serve on an answer of ours. Redis and Valkey announce no
+    /// lease, so half a node timeout is assumed for them.
     public long leaseMsOf(boolean shortLease) {
         return shortLease ? leaseMs : Math.max(leaseMs, nodeTimeoutMs / 2);
     }

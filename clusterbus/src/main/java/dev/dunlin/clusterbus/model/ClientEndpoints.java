@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// What a Dunlin node offers to clients besides its ordinary port (ADR 45). It is announced on the bus and not stored.
 /// A port of 0 means that the node has none.
 ///
-/// @param offer null without a primary port, and for a node of an earlier release
+/// @param offer null without a primary port
 /// @param standalone where it is a standalone server in its real role (ADR 45); open only with an `offer`
 /// @param external where clients outside the cluster's network reach the node; null if it announces no such address
 /// @param relayKey random for each start of the node; a relay proves with it that it is a member. It must not reach a log or a reply

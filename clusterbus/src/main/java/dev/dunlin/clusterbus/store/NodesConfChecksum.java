@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
-/// The checksum at the end of the last line of nodes.conf: `vars ... checksum <bytes>-<crc32c>`. It covers all bytes before it. Redis and
-/// earlier releases skip it as an unknown variable.
+/// The checksum at the end of the last line of nodes.conf: `vars ... checksum <bytes>-<crc32c>`. It covers all bytes before it. Redis
+/// skips it as an unknown variable.
 ///
 /// Thread: stateless.
 final class NodesConfChecksum {

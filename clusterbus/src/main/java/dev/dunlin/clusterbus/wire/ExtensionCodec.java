@@ -63,7 +63,7 @@ final class ExtensionCodec {
     /// Five ports and the relay key. The external host follows as text.
     private static final int ENDPOINTS_FIXED_BYTES = 5 * Short.BYTES + 2 * Long.BYTES;
 
-    /// Two ports, the priority and a flag. They follow the external host, where earlier releases stop reading, and take more bytes than
+    /// Two ports, the priority and a flag. They follow the external host, and take more bytes than
     /// any padding.
     private static final int OFFER_BYTES = 2 * Short.BYTES + Integer.BYTES + 1;
 

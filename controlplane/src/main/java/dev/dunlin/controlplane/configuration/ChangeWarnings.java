@@ -93,7 +93,7 @@ public record ChangeWarnings(
         return switch (item.kind()) {
             case SETTING ->
                     value.isEmpty()
-                            ? List.of("gets a value that an older release does not show in advance")
+                            ? List.of("gets a value that the node does not show in advance")
                             : ofSetting(item.name(), old.orElse(""), value.get(), node);
             case USER -> {
                 if (value.isEmpty()) {

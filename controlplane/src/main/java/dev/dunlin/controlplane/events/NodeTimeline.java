@@ -141,7 +141,7 @@ final class NodeTimeline {
         return List.copyOf(found);
     }
 
-    /// A replica of an earlier release keeps no history, but its promotion says when it last heard from its primary.
+    /// A replica of 1.3.0 keeps no history, but its promotion says when it last heard from its primary.
     private long lastContactMs(Event failover) {
         long contactMs = failover.unixMs() - Info.number(failover.details(), "durationMs", 0);
         return answeredMs < failover.unixMs() ? Math.max(contactMs, answeredMs) : contactMs;
@@ -163,7 +163,7 @@ final class NodeTimeline {
     /// {@return when it has started, if that is a restart which the log does not have; else null}
     private @Nullable EventTime newStart(
             Map<String, String> info, long receivedMs, BusReports bus) {
-        // Other servers and earlier releases count only seconds.
+        // Other servers and 1.3.0 count only seconds.
         long ageMs =
                 Info.number(
                         info, "started_ms_ago", 1000 * Info.number(info, "uptime_in_seconds", -1));

@@ -206,7 +206,7 @@ final class NodeChecks {
                                                 + newest,
                                 own < 0
                                         ? Remedy.clusterctl("replace-node", node.name())
-                                                .noting("upgrade that node, or replace it")
+                                                .noting("Redis and Valkey store none")
                                         : Remedy.clusterctl("config sync")));
             }
         }

@@ -123,7 +123,7 @@ final class OutageRemedies {
                 : add.with("HOST:PORT").noting("HOST:PORT is an empty node");
     }
 
-    /// {@return whether `clusterctl up` has started the cluster of a node} Redis and earlier releases do not say, so there the address decides.
+    /// {@return whether `clusterctl up` has started the cluster of a node} Redis and Valkey do not say, so there the address decides.
     private static boolean isLocal(ClusterSnapshot snapshot, ClusterNode node) {
         List<String> said =
                 snapshot.topology().nodes().stream()

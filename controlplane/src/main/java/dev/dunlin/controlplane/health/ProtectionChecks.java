@@ -85,7 +85,7 @@ public final class ProtectionChecks {
                 : Optional.empty();
     }
 
-    /// The field came in the same release. The version does not tell, because 3d15536b is a 1.1.0-SNAPSHOT.
+    /// {@return false for Redis and Valkey}
     public static boolean recordsRehearsals(ClusterSnapshot snapshot) {
         return infos(snapshot).stream().anyMatch(info -> info.containsKey(CopyAge.TIME_FIELD));
     }

@@ -336,7 +336,7 @@ public final class Inventory {
             boolean runs = archive.equals(archives.getFirst()) && logMs > archive.timeMs();
             stored.add(runs ? ofUnknownSize(archive.kind(), archive.place(), logMs) : archive);
         }
-        // Earlier releases know only the last place, and the time at which its backup ended.
+        // For a backup that is in no list, the nodes know only its place and when it ended.
         BackupStatus last =
                 infos.stream().map(BackupStatus::of).reduce(BackupStatus.NONE, BackupStatus::merge);
         String place = last.place().isEmpty() ? UNKNOWN_PLACE : last.place();

@@ -176,7 +176,7 @@ public final class LoadSample {
                     null,
                     e.reason() == NodeException.Reason.OTHER
                             ? node
-                                    + " is a redis-server or an older Dunlin, which does not count commands by slot"
+                                    + " runs Redis or Valkey, which does not count commands by slot"
                             : e.text());
         }
     }

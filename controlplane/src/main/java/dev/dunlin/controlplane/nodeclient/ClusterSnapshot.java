@@ -172,7 +172,7 @@ public record ClusterSnapshot(
                 .findFirst();
     }
 
-    /// {@return whether the newest stored configuration has the declaration} Earlier releases do not show it.
+    /// {@return whether the newest stored configuration has the declaration} Nodes of 1.3.0 may not show it.
     public boolean declares(Declaration declaration) {
         return topology.nodes().stream()
                 .map(this::infoOf)

@@ -62,7 +62,7 @@ public record ConfigurationCommands(NodeClient client) {
     /// @param info the node's `INFO`
     public Map<String, String> votersAndPorts(HostPort node, Map<String, String> info)
             throws NodeException {
-        // Other servers and earlier releases lack the directive, and let only primaries vote.
+        // Other servers lack the directive, and let only primaries vote.
         var settings = new TreeMap<>(Map.of(Voting.DIRECTIVE, Voting.PRIMARIES));
         if (info.containsKey("dunlin_version")) {
             List<String> command =

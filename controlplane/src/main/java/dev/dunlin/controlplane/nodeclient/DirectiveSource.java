@@ -19,7 +19,7 @@ public record DirectiveSource(
     public static final String APPEND_ONLY = "appendonly";
     public static final String APPEND_FSYNC = "appendfsync";
 
-    /// {@return the directive in a node's `INFO`; empty for other servers and for earlier releases}
+    /// {@return the directive in a node's `INFO`; empty for other servers}
     public static Optional<DirectiveSource> of(Map<String, String> info, String name) {
         var parts = new HashMap<String, String>();
         for (String part :

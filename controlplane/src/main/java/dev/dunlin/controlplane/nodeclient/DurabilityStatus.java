@@ -60,7 +60,7 @@ public record DurabilityStatus(
     public enum Mode {
         /// The node did not answer.
         UNKNOWN,
-        /// A redis-server or an older Dunlin, which is always async.
+        /// Redis or Valkey, which is always async.
         UNSUPPORTED,
         ASYNC,
         SWITCHING,

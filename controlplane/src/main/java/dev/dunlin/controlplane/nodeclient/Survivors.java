@@ -211,7 +211,7 @@ public record Survivors(ClusterSnapshot snapshot) {
 
     public ShardCopy<ClusterNode> copyOf(ShardDurability shard, ClusterNode node) {
         Map<String, String> info = snapshot.infoOf(node);
-        // Other servers and earlier releases tell only their replication id and offset.
+        // Other servers tell only their replication id and offset.
         String id = info.getOrDefault("master_replid", "");
         long epoch =
                 (id.matches("[0-9a-f]{40}")

@@ -73,8 +73,8 @@ final class BackupItems {
         if (!ProtectionChecks.recordsRehearsals(check.snapshot())) {
             check.unknown(
                     "cluster",
-                    "only Dunlin 1.1.0 and later keep a record of rehearsals",
-                    Remedy.NONE.noting("upgrade the nodes; or " + byHand));
+                    "only Dunlin nodes keep a record of rehearsals",
+                    Remedy.NONE.noting(byHand));
 
         } else {
             check.unknown(

@@ -111,9 +111,9 @@ final class Inspection {
                 .ifPresent(nodes ->
                         unknown(
                                 nodes,
-                                "Redis and earlier releases have no STOREDCONFIG PROBE",
+                                "Redis and Valkey have no STOREDCONFIG PROBE",
                                 Remedy.NONE.noting(
-                                        "upgrade the nodes; or check this yourself, and add --skip "
+                                        "check this yourself, and add --skip "
                                                 + item)));
         return showing(
                 members.stream().filter(lacks.negate()).toList(),

@@ -78,8 +78,8 @@ public final class ClusterNames {
             if (pacer.nowNs() - deadlineNs >= 0) {
                 throw new Refused(
                         Refused.Code.PRECONDITION,
-                        "the cluster has no id, so it cannot have a name. It gets one when it is up, unless all nodes run Redis or an earlier release",
-                        Advice.of(clusterctl("check"), ", or upgrade the nodes"));
+                        "the cluster has no id, so it cannot have a name. It gets one when it is up, unless all nodes run Redis or Valkey",
+                        clusterctl("check"));
             }
             pacer.pause(ID_POLL, new CountDownLatch(1));
         }

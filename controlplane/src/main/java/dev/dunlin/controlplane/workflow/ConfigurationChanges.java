@@ -467,7 +467,7 @@ public final class ConfigurationChanges {
                         Advice.of(
                                 "no answer from "
                                         + ItemText.nodes(away)
-                                        + "; a node that returns fetches this version before it serves, unless it runs an older release"));
+                                        + "; a node that returns fetches this version before it serves"));
             }
         }
         return changes.keep(

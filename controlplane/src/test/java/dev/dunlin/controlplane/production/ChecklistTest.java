@@ -352,8 +352,8 @@ class ChecklistTest {
     }
 
     @Test
-    void givenAReleaseThatRecordsNoRehearsal_whenChecked_thenTheItemIsUnknown() {
-        info.putAll(pairs("service_0= archive_lag_ms=900 dunlin_commit=3d15536b"));
+    void givenAServerThatRecordsNoRehearsal_whenChecked_thenTheItemIsUnknown() {
+        info.putAll(pairs("service_0= archive_lag_ms=900"));
         info.remove("data_time_ms");
         assertThat(open()).isEqualTo("rehearsal:NOT_CHECKED");
     }

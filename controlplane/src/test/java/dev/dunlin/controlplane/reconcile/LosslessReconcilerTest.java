@@ -182,7 +182,7 @@ class LosslessReconcilerTest {
             throws Exception {
         places(3).forEach(place -> cluster.at(place).needsSlotsFirst = true);
 
-        assertThat(keep(3, LOSSLESS)).contains("an older Dunlin");
+        assertThat(keep(3, LOSSLESS)).contains("runs Redis or Valkey");
         assertThat(cluster.nodes.values()).allMatch(node -> node.slots.isEmpty());
     }
 

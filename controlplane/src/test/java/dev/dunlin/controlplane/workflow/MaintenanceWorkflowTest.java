@@ -344,7 +344,7 @@ class MaintenanceWorkflowTest {
                     .hasMessageNotContaining("hunter2");
             cluster.at(7006).stored = null;
             assertThatThrownBy(configuration::sync)
-                    .hasMessageContaining("127.0.0.1:7006 is a redis-server or an older Dunlin");
+                    .hasMessageContaining("127.0.0.1:7006 runs Redis or Valkey");
         }
     }
 

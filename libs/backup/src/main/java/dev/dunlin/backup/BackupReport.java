@@ -15,7 +15,7 @@ import java.util.List;
 
 /// Tells all nodes of a cluster how a backup has ended, for `clusterctl check` and the alerts (ADR 58).
 ///
-/// Other servers and earlier releases refuse the report, which changes nothing.
+/// Other servers refuse the report, which changes nothing.
 ///
 /// Thread: the caller's.
 public record BackupReport(Servers servers, Progress progress) {

@@ -21,7 +21,7 @@ import java.util.Optional;
 /// The backups in a store. Each is a directory that is named after its time in UTC; everything else
 /// there is ignored.
 ///
-/// The name of a backup that lacks slots ends with `-partial`. Earlier releases ignore it, so they cannot take it for a whole one.
+/// The name of a backup that lacks slots ends with `-partial`, so that nobody takes it for a whole one.
 public final class Catalog {
     static final String PARTIAL = "-partial";
     static final int LISTINGS_AT_ONCE = 8;

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /// The identity of the cluster that a backup is from or goes to, if it has one (ADR 70).
 ///
-/// Both texts are empty for a single server, for Redis and for earlier releases. Whatever is no valid id or name becomes empty too, so they
+/// Both texts are empty for a single server, for Redis and in older backups. Whatever is no valid id or name becomes empty too, so they
 /// are safe to print.
 public record ClusterTag(String id, String name) {
     public static final ClusterTag NONE = new ClusterTag("", "");

@@ -16,9 +16,9 @@ import java.util.Map;
 /// The content of `manifest.json`. Fields may be added; any other change needs a new `format`.
 ///
 /// @param keys how many the cluster had just before the snapshots
-/// @param clusterId empty if the source had no identity, as is `clusterName`; earlier releases wrote neither
+/// @param clusterId empty if the source had no identity, as is `clusterName`; older manifests have neither
 /// @param archiveSegment the segment at which an archiver began it as a base; else [#NO_ARCHIVE], which is not written
-/// @param clockAheadMs how far the nodes' clocks were ahead of the one that named the backup; 0 in earlier releases
+/// @param clockAheadMs how far the nodes' clocks were ahead of the one that named the backup; 0 in older manifests
 record Manifest(
         int format,
         String clusterId,

@@ -32,7 +32,7 @@ public record HoldState(SlotHold hold, boolean ofRestore, SlotSet kept) {
         return ofRestore ? SlotHold.RESTORE : "recover";
     }
 
-    /// {@return the content of the file} After a release it has one line, which earlier releases read too.
+    /// {@return the content of the file} After a release it has one line.
     String text() {
         return hold.serial()
                 + " "

@@ -63,7 +63,7 @@ final class StoredRole {
         store(refresh().after(data.state().pairing(), next));
     }
 
-    /// Learns the role from the shard's data, which an earlier release may have changed. Called at each tick.
+    /// Learns the role from the shard's data, which 1.3.0 may have changed. Called at each tick.
     void tick() {
         ClusterMember member = cluster.get();
         Pairing shard = data.state().pairing();

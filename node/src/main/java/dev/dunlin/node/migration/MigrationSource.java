@@ -333,7 +333,7 @@ final class MigrationSource implements TargetLink.Listener {
     @Override
     public void refused(String error) {
         if (copy.isProbing()) {
-            // An earlier release. Any other cause shows again at the key itself.
+            // Redis and Valkey lack the probe. Any other cause shows again at the key itself.
             answered(0);
             return;
         }

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /// Keeps the [OpenSlots] of a primary equal to the marks that the cluster bus has, and logs each change. It uses `REPLCONF capa`, which
-/// Redis, Valkey and earlier Dunlin releases accept and ignore.
+/// Redis and Valkey accept and ignore.
 ///
 /// Thread: owned by the node's loop.
 final class OpenSlotLog {

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /// Keeps the stored configuration in two files, and repairs either from the other.
 ///
-/// `nodes.conf.stored` has the plain text, which older releases read too. `nodes.conf.stored.copy` has a line with the checksum, and then
+/// `nodes.conf.stored` has the plain text. `nodes.conf.stored.copy` has a line with the checksum, and then
 /// the same text. The copy is written first.
 ///
 /// The second copy is local, because a node needs `appendonly` before it loads its data, and it meets other nodes only after that.

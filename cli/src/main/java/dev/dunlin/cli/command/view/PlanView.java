@@ -79,7 +79,7 @@ public final class PlanView {
                 .collect(Collectors.joining());
     }
 
-    /// An older control plane gives no estimates.
+    /// {@return nothing if the plan has no estimate}
     private static String size(Plan plan, int slotsPerSecondMax) {
         double seconds =
                 Math.max(

@@ -18,7 +18,7 @@ public final class WorkflowView {
                 : Words.state(workflow.getState()) + (lost ? ", loss accepted" : "");
     }
 
-    /// An older control plane sends only the kind.
+    /// A control plane of 1.3.0 sends only the kind.
     public static String title(Workflow workflow) {
         return workflow.getTitle().isEmpty()
                 ? Words.kind(workflow.getKind())

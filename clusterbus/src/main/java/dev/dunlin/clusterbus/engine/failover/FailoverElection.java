@@ -362,7 +362,7 @@ public final class FailoverElection {
                 node.id());
     }
 
-    /// A replica of an earlier release orders the candidates without priorities. If two disagreed, each would refuse the other its vote.
+    /// Redis, and a replica without a primary port, announce no priority. If two disagreed on the order, each would refuse the other its vote.
     private boolean allAnnouncePriorities() {
         Node primary = core.myself().primary;
         return primary != null

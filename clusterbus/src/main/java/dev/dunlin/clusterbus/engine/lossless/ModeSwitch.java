@@ -106,7 +106,7 @@ public final class ModeSwitch {
                     && !node.header.isKeeperCapable) {
                 return "node "
                         + node.id()
-                        + " is a redis-server or an older Dunlin. Replace or upgrade it";
+                        + " runs Redis or Valkey. Replace it";
             }
             ShardRecord theirs =
                     node.isMyself() || !node.isPrimary() ? null : core.records.losslessOf(node);

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The identity of the sender's cluster. Only nodes that can be keepers get it.
 ///
-/// @param record null if the sender knows none yet; an earlier release sends no such extension at all
+/// @param record null if the sender knows none yet; Redis sends no such extension at all
 public record IdentityExt(@Nullable IdentityRecord record) implements PingExtension {
     /// Written by hand, because periodic work calls it (ADR 6).
     @Override

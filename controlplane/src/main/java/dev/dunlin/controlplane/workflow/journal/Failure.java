@@ -12,7 +12,7 @@ import java.util.Objects;
 /// @param code for programs
 /// @param text what failed
 /// @param stateNow the state that the failure left the cluster in
-/// @param nextCommand what to do next, as plain text, which earlier releases read too
+/// @param nextCommand what to do next, as plain text
 /// @param advice the typed form of the texts; null in an older journal
 public record Failure(
         String code, String text, String stateNow, String nextCommand, List<String> advice) {

@@ -85,7 +85,7 @@ public final class WorkflowStore implements Closeable {
     public sealed interface Entry {
         /// The workflow exists from here on and will be run.
         ///
-        /// @param caller null in the journal of an older release, as is `backoff`
+        /// @param caller absent in older journals, as is `backoff`
         record Started(
                 Plan plan,
                 String requestId,

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /// What an operator gives up by starting a plan.
 ///
-/// A plan keeps it as a warning, so that the record has the words that were confirmed, and earlier releases can read the journal.
+/// A plan keeps it as a warning, so that the record has the words that were confirmed, and 1.3.0 can read the journal.
 public record AcceptedLoss(SlotSet slots, String text) {
     private static final Pattern WARNING =
             Pattern.compile("^slots ([-0-9 ]+): (.*\\b(?:is|are|may be) lost\\b.*)");

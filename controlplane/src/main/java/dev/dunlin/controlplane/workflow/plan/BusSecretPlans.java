@@ -26,7 +26,7 @@ public final class BusSecretPlans {
                     "run this release on that node, or open the cluster bus to every node with ",
                     clusterctl("config unset", StoredBusSecret.ITEM.name()));
 
-    private static final String OTHER_PROGRAM = " runs Redis, Valkey or an older Dunlin";
+    private static final String OTHER_PROGRAM = " runs Redis, Valkey or Dunlin 1.3.0";
 
     private BusSecretPlans() {}
 
@@ -82,7 +82,7 @@ public final class BusSecretPlans {
         }
     }
 
-    /// An earlier release reports only whether the user `default` needs a password.
+    /// A node of 1.3.0 reports only whether the user `default` needs a password.
     private static boolean hasPassword(Map<String, String> info) {
         return BusProtection.hasPassword(info) || "1".equals(info.get("login_required"));
     }

@@ -141,8 +141,8 @@ public record ConfigurationPreconditions(
                 throw new Refused(
                         Refused.Code.PRECONDITION,
                         node.name()
-                                + " is a redis-server or an older Dunlin, which cannot store the configuration",
-                        Advice.of("upgrade that node, or use ", clusterctl("call COMMAND")));
+                                + " runs Redis or Valkey, which cannot store the configuration",
+                        Advice.of("replace that node with a Dunlin node, or use ", clusterctl("call COMMAND")));
             }
         }
     }

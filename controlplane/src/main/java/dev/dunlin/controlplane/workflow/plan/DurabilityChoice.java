@@ -142,12 +142,12 @@ public record DurabilityChoice(
                             "start more nodes, and name them all"));
         }
         for (NodeProbe node : nodes) {
-            // Releases without this field also refuse ADDSLOTS in a lossless shard.
+            // Servers without this field also refuse ADDSLOTS in a lossless shard.
             if (DirectiveSource.of(node.info(), DirectiveSource.APPEND_ONLY).isEmpty()) {
                 return Optional.of(
                         SwitchDurability.impossible(
-                                node.address() + " is a redis-server or an older Dunlin",
-                                "upgrade that node, or replace it with a Dunlin node"));
+                                node.address() + " runs Redis or Valkey",
+                                "replace that node with a Dunlin node"));
             }
             if (keepsDirectives && !node.hasAof()) {
                 return Optional.of(lacksAof(node));

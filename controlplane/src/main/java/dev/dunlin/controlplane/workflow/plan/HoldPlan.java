@@ -66,7 +66,7 @@ final class HoldPlan {
                             + slots
                             + ": stop their clients first. "
                             + node.address()
-                            + " is another server or an earlier release, so it serves them during the load, and the backup overwrites what clients write");
+                            + " runs Redis or Valkey, so it serves them during the load, and the backup overwrites what clients write");
         }
     }
 

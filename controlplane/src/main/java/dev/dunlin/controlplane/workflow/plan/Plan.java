@@ -301,7 +301,7 @@ public record Plan(
 
     /// {@return the nodes that all others know to be lost when the step with this index begins}
     ///
-    /// Other servers and earlier releases only forget such nodes, so with them a node can still return.
+    /// Other servers only forget such nodes, so with them a node can still return.
     public Set<NodeId> lostBefore(int index) {
         return !stepsOf(Step.ForgetNode.class).isEmpty()
                 ? Set.of()

@@ -164,7 +164,7 @@ public final class Recover {
         steps.addAll(holdAt, data.steps());
         if (!snapshot.answering(node -> !snapshot.infoOf(node).containsKey("data_epoch"))
                 .isEmpty()) {
-            // Other servers and earlier releases cannot be told of a loss.
+            // Other servers cannot be told of a loss.
             lost.forEach(node -> steps.add(new Step.ForgetNode(node)));
         }
         steps.add(new Step.AwaitAgreement());

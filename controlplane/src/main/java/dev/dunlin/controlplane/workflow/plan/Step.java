@@ -298,7 +298,7 @@ public sealed interface Step {
         }
     }
 
-    /// Has a node keep a copy of its data, before a later step replaces that (ADR 68). It does nothing on Redis and earlier releases.
+    /// Has a node keep a copy of its data, before a later step replaces that (ADR 68). It does nothing on Redis and Valkey.
     ///
     /// @param reason up to 32 lower-case letters and hyphens
     record SetAside(Member node, String reason) implements Step {

@@ -211,9 +211,9 @@ public final class SwitchDurability {
         if (status.mode() == DurabilityStatus.Mode.UNSUPPORTED) {
             throw impossible(
                     name
-                            + " is a redis-server or an older Dunlin, which cannot be a member or keeper of an in-sync set",
+                            + " runs Redis or Valkey, which cannot be a member or keeper of an in-sync set",
                     Advice.of(
-                            "upgrade that node, or replace it with a Dunlin node; a mixed cluster needs ",
+                            "replace that node with a Dunlin node; a mixed cluster needs ",
                             clusterctl("durability async")));
         }
     }

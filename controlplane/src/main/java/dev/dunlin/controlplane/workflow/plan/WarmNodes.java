@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 
 /// Says which nodes should have finished their warm-up at each point of a plan (ADR 15).
 ///
-/// The waits follow from the plan and are no steps of it, because an earlier release must be able to read the journal.
+/// The waits follow from the plan and are no steps of it, because 1.3.0 must be able to read the journal after a rollback.
 public final class WarmNodes {
     private WarmNodes() {}
 

@@ -83,7 +83,7 @@ final class BusSecretSteps {
                     "the cluster has a bus secret, which cannot be passed on to " + e.text(),
                     "the node has not joined",
                     Advice.of(
-                            "Redis, Valkey and earlier releases cannot be given a secret. To an earlier release, copy "
+                            "Redis, Valkey and Dunlin 1.3.0 cannot be given a secret. To a node of 1.3.0, copy "
                                     + file
                                     + " from the directory of a member, and then ",
                             clusterctl("workflow retry WORKFLOW")));

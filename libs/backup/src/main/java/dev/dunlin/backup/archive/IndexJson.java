@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 
 /// The stored form of an [ArchiveIndex]. Fields may be added; any other change needs a new `format`.
 ///
-/// An earlier release ignores `checks`, and drops it when it writes. The next checks then find the damage again.
+/// An older index has no `checks`. The next checks then find the damage again.
 ///
 /// Pure.
 final class IndexJson {

@@ -21,10 +21,10 @@ import java.util.stream.Stream;
 ///
 /// @param positions by feed. They cover all feeds, because any of them may take one of the slots over
 /// @param following by feed, the slots that have all of its writes up to its position
-/// @param origins where the stopped slots have stopped. Earlier releases have stored none
+/// @param origins where the stopped slots have stopped. Older stored cursors have none
 /// @param kept the stopped slots that are not copied, because they may have writes that the source lacks
-/// @param incomplete the slots that lack keys in the source itself. Earlier releases have stored none
-/// @param known where the trace of a slot that migrates unseen ends. Earlier releases have stored none
+/// @param incomplete the slots that lack keys in the source itself. Older stored cursors have none
+/// @param known where the trace of a slot that migrates unseen ends. Older stored cursors have none
 public record Cursor(
         SlotSet slots,
         SortedMap<String, FeedPosition> positions,
@@ -128,7 +128,7 @@ public record Cursor(
         return cursors.stream().map(Cursor::encode).collect(Collectors.joining("&"));
     }
 
-    /// {@return the form that archives and standbys store} Earlier releases skip a field that they do not know.
+    /// {@return the form that archives and standbys store} Release 1.3.0 skips a field that it does not know.
     public String encode() {
         var fields = new Fields().add("slots", slots);
         positions.forEach((feed, position) ->

@@ -36,7 +36,7 @@ public record FeedPosition(
                 SlotSet.parse(parts[5]));
     }
 
-    /// {@return the stored form} Earlier releases read it, so it cannot get another part.
+    /// {@return the stored form} Release 1.3.0 reads it, so it cannot get another part.
     String encode() {
         return history
                 + ","

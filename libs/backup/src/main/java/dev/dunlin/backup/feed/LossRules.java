@@ -17,7 +17,7 @@ import java.util.Map;
 /// - A recovery has loaded them from an archive that had the position.
 ///
 /// The first two hold only if each shard that has had the slots since vouches for them ([TraceRules]), and no log has a later
-/// [SlotBreak] for them. Earlier releases note only those.
+/// [SlotBreak] for them. Nodes of 1.3.0 note only those.
 ///
 /// Pure.
 public final class LossRules {

@@ -27,7 +27,7 @@ public record NodeReport(HostPort address, FeedReport feed, long askedNs) {
                     ? new BackupException(
                             BackupException.Kind.PRECONDITION,
                             link.address() + " has no change feed",
-                            "an archive and a standby need a cluster whose nodes are all Dunlin 1.1 or later; for other servers, use backup or import --follow")
+                            "an archive and a standby need a cluster whose nodes all run Dunlin; for other servers, use backup or import --follow")
                     : link.error("CHANGEFEED STATE", refusal);
         }
         try {

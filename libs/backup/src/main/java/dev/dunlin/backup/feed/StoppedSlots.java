@@ -29,7 +29,7 @@ public record StoppedSlots(SlotSet slots, long timeMs, String token, boolean com
                 Boolean.parseBoolean(parts[3]));
     }
 
-    /// {@return the stored form} Earlier releases read it, so it cannot get another part.
+    /// {@return the stored form} Release 1.3.0 reads it, so it cannot get another part.
     String encode() {
         return slots + "," + timeMs + "," + token + "," + complete;
     }

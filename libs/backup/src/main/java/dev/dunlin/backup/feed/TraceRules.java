@@ -43,7 +43,7 @@ final class TraceRules {
         return new Result(rules.unproven, rules.undecided);
     }
 
-    /// {@return the slots of which a log can say how it has got them} An earlier release notes only breaks, which [LossRules] reads.
+    /// {@return the slots of which a log can say how it has got them} A node of 1.3.0 notes only breaks, which [LossRules] reads.
     private SlotSet accountedFor(FeedState log) {
         Arrivals arrivals = log.notes().arrivals();
         return log.id().equals(origin) || arrivals.shardId().isEmpty()

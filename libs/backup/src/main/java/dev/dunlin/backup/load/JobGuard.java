@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 ///
 /// Thread: the command's.
 public final class JobGuard {
-    /// The chart sets it to the Job's identity. Unlike an option, it does not stop the image of an earlier release.
+    /// The chart sets it to the Job's identity. Unlike an option, it does not stop the image of 1.3.0.
     public static final String VARIABLE = "DUNLIN_JOB";
 
     private static final Duration SILENCE_MAX = Duration.ofSeconds(5);

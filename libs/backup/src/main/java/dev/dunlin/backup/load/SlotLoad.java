@@ -200,7 +200,7 @@ public final class SlotLoad {
                 continue;
             }
             if (!ofArchive) {
-                // Redis and earlier releases refuse it. Then `check` says that it does not know.
+                // Redis and Valkey refuse it. Then `check` says that it does not know.
                 var _ =
                         servers.ask(
                                 shard.address(),

@@ -64,7 +64,7 @@ public final class FollowerService {
         return new FollowerService(Service.STANDBY, Map.of("own", own, "other", other), progress);
     }
 
-    /// Makes the nodes forget the reports about the archive. Nodes of earlier releases refuse that, and have none.
+    /// Makes the nodes forget the reports about the archive. Redis and Valkey refuse that, and have none.
     public static void endArchive(Servers cluster) {
         for (Service ended : List.of(Service.ARCHIVE, Service.REHEARSAL)) {
             var _ =

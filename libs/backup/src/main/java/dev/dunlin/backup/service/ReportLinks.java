@@ -51,7 +51,7 @@ final class ReportLinks implements Closeable {
         }
     }
 
-    /// {@return why no node has taken the report, if none has} Nodes of earlier releases refuse it.
+    /// {@return why no node has taken the report, if none has} Redis and Valkey refuse it.
     Optional<IOException> send(ServiceReport report) throws IOException {
         String expected = servers.expectedId();
         if (!clusterId.equals(expected)) {

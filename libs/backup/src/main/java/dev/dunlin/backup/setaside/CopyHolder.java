@@ -91,7 +91,7 @@ public final class CopyHolder {
         if (!SetAsideCopy.isSupported(servers.ask(address, Link::info).fields())) {
             throw new BackupException(
                     BackupException.Kind.PRECONDITION,
-                    address + " runs a release that cannot set data aside",
+                    address + " runs a server that cannot set data aside",
                     Advice.of(
                             "send it SAVE, copy its dump file, then ",
                             clusterctl("set-aside merge --file FILE")));

@@ -145,7 +145,7 @@ final class ClusterPair implements Closeable {
                     untilMs,
                     FollowerNote.encode(place(standby))
                 };
-                // An earlier release refuses it, and so does a shard that takes no writes now.
+                // A shard that takes no writes now refuses it.
                 Object _ = source.servers().ask(shard.address(), link -> link.attempt(command));
             }
         }

@@ -31,7 +31,7 @@ record DurabilitySettings(
         EVERYSEC,
         ALWAYS;
 
-        /// A release that does not report the directive counts as having its default.
+        /// A server that does not report the directive counts as having its default.
         static Fsync of(ServerInfo info) {
             return Stream.of(values())
                     .filter(each ->

@@ -96,7 +96,7 @@ final class MemberRules {
                 || hasAnswer(cluster, PartnerAnswer.ENDED)) {
             return false;
         }
-        // Without a known partner, an earlier release may have ended the pair, and left no note.
+        // Without a known partner, the pair may have ended before such notes were stored.
         Partner partner = partnerOf(other);
         return role.equals(Pairing.FENCED)
                 || isEmpty(cluster)

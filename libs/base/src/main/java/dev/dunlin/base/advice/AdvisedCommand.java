@@ -52,7 +52,7 @@ public record AdvisedCommand(List<String> arguments, Target target) implements A
         return new AdvisedCommand(arguments, Target.UNKNOWN);
     }
 
-    /// {@return the program and its arguments} Another cluster shows as a placeholder, which earlier releases understand too.
+    /// {@return the program and its arguments} Another cluster shows as a placeholder.
     public List<String> words() {
         var words = new ArrayList<>(arguments);
         if (target == Target.OTHER || target == Target.UNKNOWN) {

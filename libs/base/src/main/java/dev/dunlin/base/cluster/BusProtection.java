@@ -22,7 +22,7 @@ public enum BusProtection {
     /// The field of INFO that says whether any user needs a password.
     public static final String PASSWORD_FIELD = "password_set";
 
-    /// {@return empty for Redis, Valkey and earlier releases, which cannot be given a secret}
+    /// {@return empty for Redis, Valkey and 1.3.0, which cannot be given a secret}
     public static Optional<BusProtection> of(Map<String, String> info) {
         return Stream.of(values()).filter(each -> each.text().equals(info.get(FIELD))).findAny();
     }

@@ -40,7 +40,7 @@ public record ClusterIdentity(String id, String name) {
                 : Optional.empty();
     }
 
-    /// {@return the identity in a node's `CLUSTER INFO`; empty for a blank node, another server and an earlier release}
+    /// {@return the identity in a node's `CLUSTER INFO`; empty for a blank node and another server}
     public static Optional<ClusterIdentity> of(Map<String, String> clusterInfo) {
         return parse(
                 clusterInfo.getOrDefault(ID_FIELD, "").strip(),

@@ -32,7 +32,7 @@ public record CopyAge(long timeMs, boolean fromFiles) {
         return Info.number(info, "file_awaiting_repair", 0) > 0;
     }
 
-    /// {@return the age that a node's INFO reports} Other servers and earlier releases tell only whether a replica has ever had a link.
+    /// {@return the age that a node's INFO reports} Other servers tell only whether a replica has ever had a link.
     public static CopyAge of(Map<String, String> info) {
         return new CopyAge(
                 Info.number(info, TIME_FIELD, -1),

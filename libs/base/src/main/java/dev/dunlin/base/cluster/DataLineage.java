@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param histories the present position, and then where each earlier history has ended; empty if the data belongs to none
 /// @param recovered what recoveries have loaded into slots of the shard
 public record DataLineage(List<LogPosition> histories, List<SlotOrigin> recovered) {
-    /// The field of INFO. Redis and earlier releases lack it.
+    /// The field of INFO. Redis and Valkey lack it.
     public static final String FIELD = "data_lineage";
 
     public static final DataLineage UNKNOWN = new DataLineage(List.of(), List.of());

@@ -54,7 +54,7 @@ public final class Fields {
                 .toList();
     }
 
-    /// {@return the value of a field that earlier releases leave out}
+    /// {@return the value of a field that may be absent, as in older stored texts}
     public Optional<String> optional(String name) {
         return all(name, Function.identity()).stream().findFirst();
     }

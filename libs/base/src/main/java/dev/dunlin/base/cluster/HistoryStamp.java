@@ -18,7 +18,7 @@ public record HistoryStamp(int shard, long epoch) {
     /// The data belongs to no history.
     public static final HistoryStamp NONE = new HistoryStamp(0, -2);
 
-    /// The history was begun by another server, by an older release, or outside a cluster.
+    /// The history was begun by another server, outside a cluster, or before stamps were stored.
     public static final HistoryStamp UNKNOWN = new HistoryStamp(0, -1);
 
     private static final String MARK = "d01d11d5";

@@ -19,7 +19,7 @@ public final class Info {
 
     private Info() {}
 
-    /// {@return whether planned work should wait for the node} Redis and earlier releases count as warm.
+    /// {@return whether planned work should wait for the node} Redis and Valkey count as warm.
     public static boolean isWarmingUp(Map<String, String> info) {
         long uptimeSeconds = number(info, "uptime_in_seconds", -1);
         return number(info, "warming_up", 0) == 1

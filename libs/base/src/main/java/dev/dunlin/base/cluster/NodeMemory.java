@@ -86,7 +86,7 @@ public record NodeMemory(
     }
 
     /// {@return the largest `maxmemory` that fits the limit of the node's process} It is [#UNLIMITED] for a node without
-    /// such a limit, and for one of version 1.2.0 or older, which cannot tell.
+    /// such a limit, and for Redis and Valkey.
     public static long fittingBytes(Map<String, String> info) {
         return number(info, "process_memory_limit") == 0
                 ? UNLIMITED

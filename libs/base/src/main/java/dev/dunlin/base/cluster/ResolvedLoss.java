@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 ///
 /// @param unixMs the time of its cause
 public record ResolvedLoss(Cause cause, long unixMs) {
-    /// The field of INFO that has the latest ones. Releases up to 1.2.0 lack it.
+    /// The field of INFO that has the latest ones. Redis and Valkey lack it.
     static final String FIELD = "resolved_losses";
 
     public enum Cause {

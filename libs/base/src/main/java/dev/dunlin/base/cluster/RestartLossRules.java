@@ -78,7 +78,7 @@ public final class RestartLossRules {
         static final Write UNKNOWN = new Write(0, null);
     }
 
-    /// @param backupMs the Unix time up to which a backup may have the writes; 0 without one, and in releases up to 1.2.0
+    /// @param backupMs the Unix time up to which a backup may have the writes; 0 without one, and in older stored records
     private record Served(long keys, long countedMs, Write write, long backupMs) {
         static Served parse(String text) {
             Fields fields = Fields.parse(text);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param dataMs when the newest write in it was made, as far as the node knows
 /// @param keys -1 if it is not known
 /// @param slots those that it may have keys of
-/// @param position that of its last write; null for files, and in copies of earlier releases
+/// @param position that of its last write; null for files, and in older copies
 /// @param merge null unless `clusterctl` has reported one
 public record SetAsideCopy(
         String name,
@@ -61,7 +61,7 @@ public record SetAsideCopy(
     /// INFO has one field for each copy: this text and a number.
     public static final String FIELD_PREFIX = "set_aside_";
 
-    /// The field of INFO that is 1 while a node writes a copy. Redis and earlier releases lack it.
+    /// The field of INFO that is 1 while a node writes a copy. Redis and Valkey lack it.
     public static final String IN_PROGRESS = "set_aside_in_progress";
 
     /// The field of INFO that says `ok` or `err` of the last attempt.

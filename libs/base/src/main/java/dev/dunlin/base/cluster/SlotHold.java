@@ -9,7 +9,7 @@ import java.util.Map;
 public record SlotHold(long serial, SlotSet slots) {
     public static final SlotHold NONE = new SlotHold(0, SlotSet.EMPTY);
 
-    /// Other servers and earlier releases lack this field of INFO.
+    /// Other servers lack this field of INFO.
     public static final String SERIAL_FIELD = "held_slots_serial";
 
     public static final String SLOTS_FIELD = "held_slots";

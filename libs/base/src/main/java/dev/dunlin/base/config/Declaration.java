@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 
 /// What the stored configuration says about the intent behind a cluster (ADR 116).
 ///
-/// Its line has the form of a deleted user, because that is the only line that earlier releases keep and pass on without any effect.
+/// Its line has the form of a deleted user, because that is the only line that 1.3.0 keeps and passes on without any effect.
 /// They would not start with an unknown setting.
 public enum Declaration {
     NO_REPLICAS(

@@ -34,8 +34,7 @@ import java.util.zip.CRC32C;
 ///
 /// The number in an item's line is the version that last set it. In a value, a backslash, CR and LF are written as `\\`, `\r` and `\n`.
 ///
-/// A deleted user keeps a line with the rule `reset`, so that no node takes it from its own files again. To an older release that is a
-/// user who is off and has no rights.
+/// A deleted user keeps a line with the rule `reset`, so that no node takes it from its own files again.
 ///
 /// The values of users contain password hashes, so they must not be shown or logged.
 ///

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The members and the identity of a cluster, kept in a directory. Earlier releases read and write the same files.
+/// The members and the identity of a cluster, kept in a directory. Release 1.3.0 reads and writes the same files.
 ///
 /// `nodes` has one address a line, and `cluster` a JSON object with `id` and `name`. Each is replaced as a whole.
 ///

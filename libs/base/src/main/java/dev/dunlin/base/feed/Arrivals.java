@@ -9,7 +9,7 @@ import java.util.List;
 /// How a log has got its slots, so that a follower can trace them back to where it has last seen them (ADR 71). An entry stays when
 /// its slots leave.
 ///
-/// @param shardId by which a key-by-key migration names this log; empty for an earlier release, which notes no arrivals
+/// @param shardId by which a key-by-key migration names this log; empty for a node of 1.3.0, which notes no arrivals
 /// @param entries the newest first
 public record Arrivals(String shardId, List<SlotArrival> entries) {
     static final Arrivals NONE = new Arrivals("", List.of());

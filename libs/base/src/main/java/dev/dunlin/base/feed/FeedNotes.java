@@ -7,7 +7,7 @@ import dev.dunlin.base.cluster.SlotSet;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// What is stored with a feed about other copies of its data. Earlier releases drop the parts that they do not know.
+/// What is stored with a feed about other copies of its data. Release 1.3.0 drops the parts that it does not know.
 ///
 /// @param recovered what a recovery has loaded into slots of this shard from an archive or a backup, the newest first
 /// @param claim the run of a switchover that alone may promote from the shard's generation; empty if there is none

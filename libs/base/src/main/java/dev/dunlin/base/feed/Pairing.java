@@ -25,7 +25,6 @@ public record Pairing(String id, Role role, long generation, boolean forced) {
     public static final Pairing NONE = new Pairing("", Role.NONE, 0, false);
 
     /// A cluster that is in no pair, and refuses writes because it stands in the place of an active cluster's partner.
-    /// Earlier releases take it for a demoted member of another pair.
     public static final Pairing FENCED = new Pairing("0", Role.DEMOTED, 0, false);
 
     /// Within a generation a shard goes from ACTIVE through DEMOTED to STANDBY.

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /// The other member of a shard's pair (ADR 71).
 ///
-/// @param clusterId empty while it is not known, as in a pair of an earlier release
+/// @param clusterId empty while it is not known, as in an older stored state
 /// @param revision rises when an operator replaces the member
 /// @param seeds by which followers have reached it. A cluster without a role at one of them stands in its place
 public record Partner(String clusterId, long revision, List<String> seeds) {

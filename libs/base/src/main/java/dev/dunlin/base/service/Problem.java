@@ -42,7 +42,7 @@ public record Problem(Kind kind, Advice statement, Advice advice, Code code) {
         }
     }
 
-    /// An error that puts data at stake. It is sent in place of the kind, so earlier releases take it for a plain error.
+    /// An error that puts data at stake. It is sent in place of the kind.
     public enum Code {
         NONE(""),
         BOTH_ACTIVE("both-active"),

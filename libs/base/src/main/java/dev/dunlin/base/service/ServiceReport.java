@@ -121,7 +121,7 @@ public record ServiceReport(
                         .flatMap(problem -> Stream.of(problem.statement(), problem.advice()))
                         .toList();
         String typed = fields.addAll("advice", AdviceCodec.encodeAll(texts)).toString();
-        // Nodes refuse a longer report. Those of earlier releases drop the typed form.
+        // Nodes refuse a longer report.
         return typed.length() < TEXT_BYTES_MAX ? typed : plain;
     }
 }

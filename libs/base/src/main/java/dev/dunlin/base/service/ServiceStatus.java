@@ -100,7 +100,7 @@ public record ServiceStatus(List<ReceivedReport> reports, long nowMs) {
 
     /// {@return whether a primary is in the active cluster of a pair, and no standby gets its writes}
     ///
-    /// @param readers how many followers are connected to it. Those of earlier releases give no other sign
+    /// @param readers how many followers are connected to it, also if they have not reported yet
     public boolean lacksStandby(FeedStatus feed, int readers) {
         if (feed.role() != Pairing.Role.ACTIVE
                 || isAnyIn(Service.STANDBY, State.WORKING)

@@ -25,7 +25,7 @@ public record RequestLimit(long bytes) {
     /// {@return the command that asks a server for its limit} It changes nothing.
     ///
     /// @param restore RESTORE or RESTORE-ASKING
-    /// @param key any key. Release 1.1.0 answers only if it would let the client write that key
+    /// @param key any key
     public static List<byte[]> probe(byte[] restore, byte[] key) {
         return List.of(restore, key, word("0"), word(""), word("SLICE"), word("PROBE"));
     }

@@ -3,7 +3,7 @@ package dev.dunlin.node.command.services;
 
 /// The steps of `RESTORE key ttl payload [REPLACE] SLICE step`, with which Dunlin nodes send each other a long value (ADR 5).
 public enum SliceStep {
-    /// Asks for the target's limit of a request, in bytes. Other servers and earlier releases answer with a syntax error. With RESTORE,
+    /// Asks for the target's limit of a request, in bytes. Other servers answer with a syntax error. With RESTORE,
     /// a node also answers if it is full, is a standby, or does not serve the key.
     PROBE,
     /// Applies the payload to a key whose slot the connection imports atomically.

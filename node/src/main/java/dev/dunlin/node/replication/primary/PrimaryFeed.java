@@ -137,7 +137,7 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
     // ---- Full sync ----
 
     /// Notes up to which offset our data contains the history that the replica asked for. A Dunlin replica gets it as a fourth word
-    /// of `+FULLRESYNC`, for its `OlderPrimaryCheck`; older releases ignore that word.
+    /// of `+FULLRESYNC`, for its `OlderPrimaryCheck`; Redis and 1.3.0 ignore that word.
     void shares(OptionalLong offset) {
         if (options.isDunlin()) {
             sharedOffset = offset;

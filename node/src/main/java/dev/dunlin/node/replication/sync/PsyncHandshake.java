@@ -170,13 +170,12 @@ public final class PsyncHandshake {
     }
 
     /// {@return whether JSON commands of this primary have Valkey's rules} Valkey knows the option `version`, but not
-    /// [ReplicaOptions#JSON]. So do earlier releases of Dunlin, which send no such commands.
+    /// [ReplicaOptions#JSON].
     public boolean hasValkeyJson() {
         return valkey;
     }
 
-    /// {@return whether the primary is Redis, which does not know the option `version`} Nor do the first releases of
-    /// Dunlin, which have no JSON.
+    /// {@return whether the primary is Redis, which does not know the option `version`}
     public boolean hasRedisJson() {
         return redis;
     }

@@ -16,7 +16,7 @@ public final class ReplicaOptions {
     /// even in versions that can.
     static final String FIELD_TIMES = "dunlin-field-times";
 
-    /// Capability of the Dunlin releases that read [DataFormat#REDIS_8_8]. Redis 8.8 announces nothing that 8.0 does not.
+    /// Dunlin announces that it reads [DataFormat#REDIS_8_8]. Redis 8.8 announces nothing that 8.0 does not.
     static final String RDB_14 = "dunlin-rdb-14";
 
     /// Capability of Redis since 8.0, which tells its version.
@@ -236,8 +236,8 @@ public final class ReplicaOptions {
         return identity != null ? identity.member().node() : nodeId;
     }
 
-    /// {@return whether it may be a node of the cluster} Tools announce no port. In a cluster, the Dunlin releases that announce
-    /// [#RDB_14] also name their primary.
+    /// {@return whether it may be a node of the cluster} Tools announce no port. In a cluster, Dunlin announces
+    /// [#RDB_14] and also names its primary.
     public boolean mayBeMember() {
         return nodeId() != null || (listeningPort != 0 && isServer() && (inCluster || !readsRdb14));
     }
