@@ -13,8 +13,6 @@ import dev.dunlin.cli.command.session.ChangeFlow;
 import dev.dunlin.cli.command.session.LocalNodes;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.local.ManagedProcess;
-import dev.dunlin.cli.output.Words;
-import dev.dunlin.controlplane.v1.ListNodesRequest;
 import dev.dunlin.controlplane.v1.RemoveNodeRequest;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -65,22 +63,9 @@ final class RemoveNodeCommand implements Callable<Integer> {
                             .setNode(node)
                             .setOptions(ChangeOptions.planOnly())
                             .build();
-            var nodes =
-                    connection
-                            .call(c -> c.nodes().list(ListNodesRequest.getDefaultInstance()))
-                            .getNodesList();
             var plan = connection.call(c -> c.nodes().remove(request)).getPlan();
             var local = new LocalNodes(session, common);
-            // The plan of an older control plane does not name the node that leaves.
-            List<ManagedProcess> leaving =
-                    local.processesOf(
-                            nodes.stream()
-                                    .filter(candidate ->
-                                            HostPort.canonical(node).equals(Words.address(candidate))
-                                                    || candidate.getId().startsWith(node))
-                                    .map(Words::address)
-                                    .limit(1)
-                                    .toList());
+            List<ManagedProcess> leaving = local.processesOf(plan.getLeavingAddressesList());
             var outcome =
                     new ChangeFlow(session, connection, common.output, change)
                             .run(

@@ -38,7 +38,7 @@ final class OneShardDirectives {
     /// {@return all stored directives, with the ports of the node at `port`}
     static Map<String, String> ofNode(LocalState state, int port) {
         var directives = new TreeMap<>(state.directives());
-        // Nodes of an earlier release refuse the directive, also with the value 0.
+        // Without a Sentinel port, the stored number may not apply.
         directives.remove(STANDALONE_PORT);
         ports(state, port).forEach((name, own) -> directives.put(name, own.toString()));
         return directives;

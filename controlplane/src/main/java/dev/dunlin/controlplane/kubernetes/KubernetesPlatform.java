@@ -29,8 +29,6 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Reads the StatefulSets of one Helm release, restarts its pods, and deletes shards that are no
 /// longer wanted.
@@ -39,7 +37,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread: that of the reconciler.
 public final class KubernetesPlatform implements Platform {
-    private static final Logger LOG = LoggerFactory.getLogger(KubernetesPlatform.class);
+    
     private static final String REVISION = "controller-revision-hash";
 
     /// The annotation by which the chart says, on each StatefulSet, who restarts its pods. With

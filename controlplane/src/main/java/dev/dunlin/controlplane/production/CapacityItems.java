@@ -126,7 +126,7 @@ final class CapacityItems {
         return fits ? mib + "mb" : "SIZE";
     }
 
-    /// A node of 1.2.0 reports its memory limit, but not what fits into it.
+    /// {@return what fits the limit of the node's process, but at most the advised share of that limit}
     private static long fittingMib(Member node) {
         long limitMib = Info.number(node.info(), "process_memory_limit", 0) / MIB;
         long mib = NodeMemory.fittingBytes(node.info()) / MIB;

@@ -441,8 +441,6 @@ class OutageAdviceTest {
         restartFourWithFilesOf(90_000);
         infoOfFour = new HashMap<>(infoOfFour);
         infoOfFour.putAll(Map.of("db0", "keys=0", "file_awaiting_repair", "1"));
-        assertThat(refusal(Recover.Missing.BACKUP)).hasMessageContaining("its release would exit");
-
         infoOfFour.put(DataLineage.FIELD, "");
 
         assertThat(refusal(Recover.Missing.REFUSE)).hasMessageContaining("damaged");

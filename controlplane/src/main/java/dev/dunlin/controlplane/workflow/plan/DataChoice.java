@@ -6,7 +6,6 @@ import static dev.dunlin.base.advice.Advice.clusterctl;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.CopyAge;
-import dev.dunlin.base.cluster.DataLineage;
 import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.SetAsideCopy;
@@ -240,15 +239,6 @@ final class DataChoice {
         Map<String, String> info = survivors.snapshot().infoOf(leader);
         if (!CopyAge.awaitsRepair(info)) {
             return List.of();
-        }
-        // Both came with the same release.
-        if (!info.containsKey(DataLineage.FIELD)) {
-            throw new Refused(
-                    Refused.Code.PRECONDITION,
-                    "the files of "
-                            + leader.name()
-                            + " are damaged, and its release would exit if it were promoted",
-                    Advice.of("stop that node and keep its files, then ", clusterctl("check")));
         }
         warnings.add(
                 Advice.of(

@@ -10,7 +10,6 @@ import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
-import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.base.discovery.PortRules;
@@ -133,25 +132,16 @@ public record NodeProbe(
     private Refused refusalOfLost() {
         String cli = "redis-cli -h " + address.host() + " -p " + address.port();
         String cause = address + " was declared lost, and cannot join before CLUSTER RESET HARD";
-        if (keys == 0) {
-            return new Refused(Refused.Code.PRECONDITION, cause, cli + " cluster reset hard");
-        }
-        return SetAsideCopy.isSupported(info)
-                ? new Refused(
-                        Refused.Code.PRECONDITION,
-                        cause
+        return new Refused(
+                Refused.Code.PRECONDITION,
+                keys == 0
+                        ? cause
+                        : cause
                                 + ". That sets its "
                                 + keys
                                 + " keys aside, for "
                                 + commandName("set-aside merge"),
-                        cli + " cluster reset hard")
-                : new Refused(
-                        Refused.Code.PRECONDITION,
-                        cause
-                                + ". Its release would delete its "
-                                + keys
-                                + " keys, so save them and copy its dump file first",
-                        cli + " save");
+                cli + " cluster reset hard");
     }
 
     boolean hasAof() {

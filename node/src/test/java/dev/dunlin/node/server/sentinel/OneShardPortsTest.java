@@ -115,7 +115,8 @@ class OneShardPortsTest {
                     .contains(" addr=127.0.0.1:" + socket.getLocalPort() + " ");
         }
         try (var forger = new RawConnection(primaryPorts.getFirst())) {
-            forger.send("\0RELAY2" + "n".repeat(16) + REPLICA_ID + "\r\n");
+            String member = ask(nodes.get(1), "CLUSTER", "MYID").substring(1);
+            forger.send("\0RELAY2" + "n".repeat(16) + member + "\r\n");
             assertThat(forger.hasReplyWithin(60_000)).isTrue();
             assertThat(forger.send("x".repeat(50)).isClosedByPeer()).isTrue();
         }
