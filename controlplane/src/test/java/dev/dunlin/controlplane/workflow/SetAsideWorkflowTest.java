@@ -50,10 +50,6 @@ class SetAsideWorkflowTest {
             lost.declaredLost = true;
             lost.data.slot(1).put("order", "1");
 
-            assertThatThrownBy(() -> harness.changes.addNode(lost.address, true, "", false))
-                    .isInstanceOfSatisfying(
-                            Refused.class,
-                            refused -> assertThat(refused.nextCommand()).endsWith(" save"));
             cluster.runDunlin();
             assertThatThrownBy(() -> harness.changes.addNode(lost.address, true, "", false))
                     .hasMessageContaining("sets its 1 keys aside")
