@@ -235,7 +235,7 @@ final class DataChoice {
 
     /// {@return the step without which a leader with damaged files would exit; or no step}
     static List<Step> setAsideDamaged(
-            Survivors survivors, ClusterNode leader, List<Advice> warnings) {
+            Survivors survivors, ClusterNode leader, List<Advice> warnings) throws Refused {
         Map<String, String> info = survivors.snapshot().infoOf(leader);
         if (!CopyAge.awaitsRepair(info)) {
             return List.of();
