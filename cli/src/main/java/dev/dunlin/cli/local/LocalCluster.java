@@ -3,7 +3,6 @@ package dev.dunlin.cli.local;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.advice.AdvisedCommand;
@@ -529,7 +528,7 @@ public final class LocalCluster {
             }
             String address = "127.0.0.1:" + process.port();
             try (var node = new Servers(List.of(address), own, Duration.ZERO).impatient(INFO_TIMEOUT)) {
-                infos.put(address, node.ask(node.seeds().getFirst(), Link::info).fields());
+                infos.put(address, node.infoOfFirstSeed().fields());
             } catch (IOException _) {
                 // It is frozen, is ending, or refuses the login. The start reports each of these.
             }

@@ -303,6 +303,11 @@ public final class Servers implements Closeable {
         }
     }
 
+    /// {@return the INFO of the first address that the user has given} It asks no other server.
+    public ServerInfo infoOfFirstSeed() throws IOException {
+        return ask(discovery.given().getFirst(), Link::info);
+    }
+
     public ServerInfo info(Shard shard) throws IOException {
         return ask(shard.address(), Link::info);
     }
