@@ -527,7 +527,8 @@ public final class LocalCluster {
                 continue;
             }
             String address = "127.0.0.1:" + process.port();
-            try (var node = new Servers(List.of(address), own, Duration.ZERO).impatient(INFO_TIMEOUT)) {
+            try (var node =
+                    new Servers(List.of(address), own, Duration.ZERO).impatient(INFO_TIMEOUT)) {
                 infos.put(address, node.infoOfFirstSeed().fields());
             } catch (IOException _) {
                 // It is frozen, is ending, or refuses the login. The start reports each of these.

@@ -114,8 +114,7 @@ class RemediesTest {
             })
     void givenACommandLine_whenItAdvisesAnother_thenThatReachesTheClusterItIsAbout(
             String typed, String advised, String expected) {
-        assertThat(after(typed).sentence(advised(advised)))
-                .isEqualTo("clusterctl " + expected);
+        assertThat(after(typed).sentence(advised(advised))).isEqualTo("clusterctl " + expected);
     }
 
     @ParameterizedTest
@@ -131,7 +130,15 @@ class RemediesTest {
                                 "--match",
                                 value));
 
-        assertThat(after("check --seed a:1").sentence(clusterctl("restore", value, "--match=" + value, "--match", value)))
+        assertThat(
+                        after("check --seed a:1")
+                                .sentence(
+                                        clusterctl(
+                                                "restore",
+                                                value,
+                                                "--match=" + value,
+                                                "--match",
+                                                value)))
                 .isEqualTo(line + " --seed a:1");
     }
 
@@ -151,8 +158,7 @@ class RemediesTest {
                         Optional::empty,
                         command -> command);
 
-        assertThat(remedies.sentence(advised(advised)))
-                .isEqualTo("clusterctl " + expected);
+        assertThat(remedies.sentence(advised(advised))).isEqualTo("clusterctl " + expected);
     }
 
     @ParameterizedTest

@@ -35,7 +35,8 @@ class UpgradeGuardTest {
 
             assertThat(result.status()).as(result.err()).isEqualTo(4);
             assertThat(result.err())
-                    .contains("10.0.0.1:6379 runs Dunlin 1.2.0", "to 1.3.0 first", "stop all nodes");
+                    .contains(
+                            "10.0.0.1:6379 runs Dunlin 1.2.0", "to 1.3.0 first", "stop all nodes");
         }
     }
 

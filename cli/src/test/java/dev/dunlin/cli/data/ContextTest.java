@@ -186,8 +186,7 @@ class ContextTest {
                         Optional.ofNullable(root.getSubcommands().get(name))
                                 .map(CommandLine::getCommandSpec));
         for (String line : CONNECTING) {
-            String advised =
-                    session.terminal().remedies().sentence(Advice.clusterctl(line));
+            String advised = session.terminal().remedies().sentence(Advice.clusterctl(line));
 
             assertThat(advised).contains(options);
             assertThat(root.parseArgs(advised.replace("clusterctl ", "").split(" ", -1)).errors())

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: that of the reconciler.
 public final class KubernetesPlatform implements Platform {
-    
+
     private static final String REVISION = "controller-revision-hash";
 
     /// The annotation by which the chart says, on each StatefulSet, who restarts its pods. With

@@ -175,8 +175,7 @@ public final class LoadSample {
                     dataBytes,
                     null,
                     e.reason() == NodeException.Reason.OTHER
-                            ? node
-                                    + " runs Redis or Valkey, which does not count commands by slot"
+                            ? node + " runs Redis or Valkey, which does not count commands by slot"
                             : e.text());
         }
     }

@@ -112,9 +112,7 @@ final class Inspection {
                         unknown(
                                 nodes,
                                 "Redis and Valkey have no STOREDCONFIG PROBE",
-                                Remedy.NONE.noting(
-                                        "check this yourself, and add --skip "
-                                                + item)));
+                                Remedy.NONE.noting("check this yourself, and add --skip " + item)));
         return showing(
                 members.stream().filter(lacks.negate()).toList(),
                 member -> member.details().probeResults().isPresent(),

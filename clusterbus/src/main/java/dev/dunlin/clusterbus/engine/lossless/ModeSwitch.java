@@ -104,9 +104,7 @@ public final class ModeSwitch {
                     && node.pings.answeredMs != 0
                     && !node.inHandshake()
                     && !node.header.isKeeperCapable) {
-                return "node "
-                        + node.id()
-                        + " runs Redis or Valkey. Replace it";
+                return "node " + node.id() + " runs Redis or Valkey. Replace it";
             }
             ShardRecord theirs =
                     node.isMyself() || !node.isPrimary() ? null : core.records.losslessOf(node);

@@ -140,9 +140,10 @@ public record ConfigurationPreconditions(
             if (snapshot.answerOf(node).isPresent() && version(node) < 0) {
                 throw new Refused(
                         Refused.Code.PRECONDITION,
-                        node.name()
-                                + " runs Redis or Valkey, which cannot store the configuration",
-                        Advice.of("replace that node with a Dunlin node, or use ", clusterctl("call COMMAND")));
+                        node.name() + " runs Redis or Valkey, which cannot store the configuration",
+                        Advice.of(
+                                "replace that node with a Dunlin node, or use ",
+                                clusterctl("call COMMAND")));
             }
         }
     }

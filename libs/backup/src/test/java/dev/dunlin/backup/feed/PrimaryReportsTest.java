@@ -28,7 +28,8 @@ class PrimaryReportsTest {
                         0,
                         0,
                         1,
-                        shape, new FeedReport.Member("", false, false, true, ClusterRole.NONE));
+                        shape,
+                        new FeedReport.Member("", false, false, true, ClusterRole.NONE));
         var primary = new NodeReport(new HostPort("127.0.0.1", 7001), feed, 0);
 
         assertThat(PrimaryReports.of(List.of(), null).notWhole())

@@ -74,7 +74,8 @@ final class SimulatedSource {
                     0,
                     backlogStart,
                     serial,
-                    new FeedReport.Shape(false, 1, true, false, 1, 1, false), new FeedReport.Member("", false, false, true, ClusterRole.NONE));
+                    new FeedReport.Shape(false, 1, true, false, 1, 1, false),
+                    new FeedReport.Member("", false, false, true, ClusterRole.NONE));
         }
 
         private void store(FeedState changed) {

@@ -65,7 +65,8 @@ class StandbySourceTest {
                         0,
                         offset,
                         timeMs,
-                        new FeedReport.Shape(false, 1, true, false, 0, 0, false), new FeedReport.Member("", false, false, true, ClusterRole.NONE));
+                        new FeedReport.Shape(false, 1, true, false, 0, 0, false),
+                        new FeedReport.Member("", false, false, true, ClusterRole.NONE));
         assertThat(rules.connect(report)).isNotNull();
         var records =
                 new FeedRecords(report, rules, new Gaps(), new Notices(new Progress(_ -> {})));

@@ -82,11 +82,11 @@ class MemberRulesTest {
                         slots, words.contains("keys") ? 1 : 0, SlotSet.EMPTY, cursor);
         var member =
                 new FeedReport.Member(
-                                ids[0].repeat(40),
-                                words.contains("asks"),
-                                !words.contains("keys"),
-                                !words.contains("local"),
-                                ClusterRole.NONE);
+                        ids[0].repeat(40),
+                        words.contains("asks"),
+                        !words.contains("keys"),
+                        !words.contains("local"),
+                        ClusterRole.NONE);
         return new NodeReport(
                 new HostPort("127.0.0.1", 1 + slots.next(0)),
                 new FeedReport(
@@ -261,7 +261,6 @@ class MemberRulesTest {
                 "e>w active,1,false | w standby,1,false | 0",
                 "e active,1,false/down | w standby,1,false | 0",
                 "e active,1,false | >e standby,1,false | 0",
-                
                 "e active,1,false | e standby,1,false | 0",
             })
     void givenAPair_whenBothCanSayWhoTheyAre_thenEachShardLearnsItsPartnerOnce(

@@ -60,7 +60,8 @@ class PairRulesTest {
                         0,
                         0,
                         1,
-                        new FeedReport.Shape(false, 1, true, false, 0, 0, false), new FeedReport.Member("", false, false, true, ClusterRole.NONE)),
+                        new FeedReport.Shape(false, 1, true, false, 0, 0, false),
+                        new FeedReport.Member("", false, false, true, ClusterRole.NONE)),
                 0);
     }
 

@@ -104,7 +104,8 @@ final class SimulatedShard {
                         0,
                         0,
                         nowMs,
-                        shape, new FeedReport.Member("", false, false, true, ClusterRole.NONE)),
+                        shape,
+                        new FeedReport.Member("", false, false, true, ClusterRole.NONE)),
                 0);
     }
 

@@ -39,7 +39,6 @@ public record FeedReport(
             boolean empty,
             boolean remoteDemotion,
             ClusterRole clusterRole) {
-        
 
         public Member {
             if (!clusterId.isEmpty() && !Ids.valid(clusterId)) {
