@@ -111,9 +111,9 @@ public record Problem(Kind kind, Advice statement, Advice advice, Code code) {
         return message().text();
     }
 
-    /// {@return whether it may advise a command}
+    /// {@return whether it may advise a command} A very long report comes without the typed form.
     public boolean hasCommands() {
-        return message().parts().stream().anyMatch(part -> !(part instanceof Advice.Text));
+        return sentence().contains(Advice.PROGRAM);
     }
 
     /// A standby's follower reports to both clusters, so its commands may be meant for the other one.
