@@ -36,6 +36,7 @@ class ArchitectureTest {
                                     // Both ends read their files of secrets in the same way.
                                     .and(not(resideInAPackage("dev.dunlin.base.secrets")))
                                     .and(not(resideInAPackage("dev.dunlin.base.file")))
+                                    .and(not(resideInAPackage("dev.dunlin.base.text")))
                                     .and(not(resideInAPackage("dev.dunlin.base.build")))
                                     .and(not(resideInAPackage("dev.dunlin.base.advice")))
                                     // Both ends find a cluster in the same way.

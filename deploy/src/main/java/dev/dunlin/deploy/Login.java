@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.deploy;
 
-import dev.dunlin.base.file.SmallFile;
+import dev.dunlin.base.secrets.Passwords;
 import dev.dunlin.base.secrets.TlsFiles;
 import java.io.IOException;
 import java.net.Socket;
@@ -42,7 +42,7 @@ record Login(@Nullable Path passwordFile, @Nullable TlsFiles tls) {
     Optional<String> password() throws IOException {
         return passwordFile == null
                 ? Optional.empty()
-                : SmallFile.lines(passwordFile).stream().findFirst();
+                : Optional.of(Passwords.read(passwordFile).all().getFirst());
     }
 
     /// {@return a socket that is not connected yet} With TLS it checks the name in the certificate, as client libraries do.

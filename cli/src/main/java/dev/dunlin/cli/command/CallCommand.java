@@ -179,6 +179,7 @@ final class CallCommand implements Callable<Integer> {
                     "redis-cli -x, on each node");
         }
         String text = buffer.flip().toString();
+        // The terminal's reader replaces bytes that are not UTF-8.
         if (text.indexOf('\uFFFD') >= 0) {
             throw CliException.usage(
                     "standard input is not UTF-8 text", "convert it with iconv -t UTF-8");

@@ -2,8 +2,10 @@
 package dev.dunlin.cli.command;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.protobuf.ByteString;
+import dev.dunlin.base.text.PlainText;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.base.ExitCode;
@@ -19,7 +21,6 @@ import dev.dunlin.controlplane.v1.ItemKind;
 import dev.dunlin.controlplane.v1.ReadLibraryRequest;
 import dev.dunlin.controlplane.v1.SetLibrary;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -55,8 +56,7 @@ import picocli.CommandLine.Parameters;
         })
 final class FunctionCommand implements Callable<Integer> {
     private static final int FILE_BYTES_MAX = 2 << 20;
-    private static final ByteString BYTE_ORDER_MARK = ByteString.copyFromUtf8("\uFEFF");
-
+    
     private final Session session;
 
     /// What to do.
@@ -163,7 +163,7 @@ final class FunctionCommand implements Callable<Integer> {
                 document);
     }
 
-    /// {@return the file's bytes; without a byte order mark, and in UTF-8 if the mark says UTF-16}
+    /// {@return the file's bytes, without a byte order mark}
     private static ByteString read(Path file) {
         byte[] bytes;
         try (var in = Files.newInputStream(file)) {
@@ -181,10 +181,10 @@ final class FunctionCommand implements Callable<Integer> {
                     file + " is larger than the whole stored configuration may be (2 MiB)",
                     "redis-cli -x FUNCTION LOAD REPLACE, on each primary");
         }
-        if (bytes.length > 1 && (bytes[0] & bytes[1] & 0xfe) == 0xfe) {
-            return ByteString.copyFromUtf8(new String(bytes, StandardCharsets.UTF_16));
+        try {
+            return ByteString.copyFrom(PlainText.raw(bytes), ISO_8859_1);
+        } catch (IOException e) {
+            throw CliException.usage("cannot read " + file + ": " + e.getMessage(), clusterctl("function --help"));
         }
-        ByteString code = ByteString.copyFrom(bytes);
-        return code.startsWith(BYTE_ORDER_MARK) ? code.substring(BYTE_ORDER_MARK.size()) : code;
     }
 }

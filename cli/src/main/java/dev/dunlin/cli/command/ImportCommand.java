@@ -265,7 +265,6 @@ final class ImportCommand implements Callable<Integer> {
 
     private Servers sourceServers(DataRun run) throws IOException {
         NodeLogin login = source.login.login(session.environment());
-        login.warning().ifPresent(text -> run.progress().note("warning: " + text));
         return cluster.servers(
                         sources(),
                         login,

@@ -151,7 +151,7 @@ final class UserCommand implements Callable<Integer> {
         try {
             return passwordFile == null
                     ? List.of()
-                    : Passwords.readNew(
+                    : Passwords.readOfUser(
                                     session.environment().workingDirectory().resolve(passwordFile),
                                     session::note)
                             .all();

@@ -7,6 +7,7 @@ import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.file.AtomicFile;
 import dev.dunlin.base.file.PrivateDirectory;
 import dev.dunlin.base.file.SmallFile;
+import dev.dunlin.base.text.PlainText;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Environment;
 import dev.dunlin.cli.base.ExitCode;
@@ -57,10 +58,12 @@ public final class ContextStore {
 
     public Context load(String name) {
         Path file = existing(name);
+        List<String> lines = List.of();
         try {
+            lines = SmallFile.lines(file);
             return Context.parse(
                     name,
-                    SmallFile.lines(file),
+                    lines,
                     path ->
                             (path.startsWith("~/")
                                             ? home.resolve(path.substring(2))
@@ -73,7 +76,7 @@ public final class ContextStore {
                             + ": "
                             + (e instanceof InvalidPathException
                                     ? "a path is invalid"
-                                    : e.getMessage()),
+                                    : e.getMessage()) + PlainText.invisibleIn(String.join("\n", lines)),
                     Advice.of(
                             "correct the file (docs/operate/contexts.md lists its settings), or ",
                             clusterctl("context delete", name)));

@@ -89,7 +89,7 @@ class UserInputTest {
     @Test
     void givenAPasswordThatBeginsWithAHash_whenAUserIsSet_thenItCountsWithAWarning()
             throws IOException {
-        Cli.Result result = setPasswords("# f\u00fcr app\n#x9Tq\n", "windows-1252");
+        Cli.Result result = setPasswords("# f\u00fcr app\n#x9Tq\n", "UTF-8");
 
         assertThat(rules).containsExactly(rule("#x9Tq"));
         assertThat(result.err()).contains("warning: a line of").doesNotContain("x9Tq");
@@ -102,7 +102,7 @@ class UserInputTest {
         Cli.Result result = setPasswords("geh\u00e9im\n", encoding);
 
         assertThat(result.status()).isEqualTo(2);
-        assertThat(result.err()).contains("app.pw is not UTF-8");
+        assertThat(result.err()).contains("app.pw: it is ", "save it as UTF-8");
         assertThat(rules).isEmpty();
     }
 

@@ -13,7 +13,6 @@ import dev.dunlin.testkit.Words;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.cluster.SlotHash;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -61,8 +60,7 @@ class OperatorsDayTest {
             Files.writeString(temp.resolve("app.password"), "\uFEFF" + PASSWORD + "\r\n");
             Files.writeString(
                     temp.resolve("orders.lua"),
-                    "#!lua name=orders\r\nredis.register_function('put', function(keys, args) return redis.call('SET', keys[1], args[1]) end)\r\n",
-                    StandardCharsets.UTF_16);
+                    "\uFEFF#!lua name=orders\r\nredis.register_function('put', function(keys, args) return redis.call('SET', keys[1], args[1]) end)\r\n");
             cluster.ok(
                     Words.of(
                             "user set app {} --new-password-file app.password --yes",

@@ -4,6 +4,7 @@ package dev.dunlin.controlplane.access;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.base.file.SmallFile;
+import dev.dunlin.base.text.PlainText;
 import java.security.MessageDigest;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,32 +28,30 @@ public final class Tokens {
     /// Throws `IllegalArgumentException` with the number of the entry that is wrong, but not its
     /// content.
     public static Tokens parse(List<String> lines) {
-        requireText(lines);
         var tokens = new Tokens();
         for (String line : lines) {
             if (!line.startsWith("#")) {
-                tokens.add("entry " + (tokens.callers.size() + 1) + ": ", BLANKS.split(line, -1));
+                try {
+                    tokens.add(BLANKS.split(line, -1));
+                } catch (IllegalArgumentException e) {
+                    throw new IllegalArgumentException(
+                            "entry " + (tokens.callers.size() + 1) + ": " + e.getMessage() + PlainText.invisibleIn(line), e);
+                }
             }
         }
         return tokens;
     }
 
-    private void add(String where, String[] words) {
-        require(words.length == 3, where + "write it as ROLE NAME TOKEN");
+    private void add(String[] words) {
+        require(words.length == 3, "write it as ROLE NAME TOKEN");
         Role role = Role.parse(words[0]).orElse(Role.NONE);
-        require(role != Role.NONE, where + "the role must be viewer, operator or admin");
+        require(role != Role.NONE, "the role must be viewer, operator or admin");
         require(
                 NAME.matcher(words[1]).matches(),
-                where + "a name has up to 64 letters, digits and ._@-");
-        require(TOKEN.matcher(words[2]).matches(), where + TOKEN_RULE);
-        require(!callers.containsKey(words[2]), where + "an earlier entry has the same token");
+                "a name has up to 64 letters, digits and ._@-");
+        require(TOKEN.matcher(words[2]).matches(), TOKEN_RULE);
+        require(!callers.containsKey(words[2]), "an earlier entry has the same token");
         callers.put(words[2], new Caller(words[1], role));
-    }
-
-    private static void requireText(List<String> lines) {
-        require(
-                lines.stream().noneMatch(line -> line.indexOf('\0') >= 0),
-                "it has zero bytes, as UTF-16 without a byte order mark has; save it as UTF-8");
     }
 
     private static void require(boolean holds, String otherwise) {
@@ -66,14 +65,13 @@ public final class Tokens {
     ///
     /// Throws `IllegalArgumentException` when they are neither.
     public static String toSend(List<String> lines) {
-        requireText(lines);
         String text =
                 String.join(
                                 "\n",
                                 lines.stream().filter(line -> !SmallFile.isComment(line)).toList())
                         .strip();
         if (!BLANKS.matcher(text).find()) {
-            require(TOKEN.matcher(text).matches(), TOKEN_RULE);
+            require(TOKEN.matcher(text).matches(), TOKEN_RULE + PlainText.invisibleIn(text));
             return text;
         }
         return parse(lines)

@@ -9,8 +9,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// How the control plane introduces itself to nodes at this moment. Never recorded in plans,
 /// journals or logs.
@@ -19,15 +17,10 @@ import org.slf4j.LoggerFactory;
 /// @param tls null for plain connections
 public record Credentials(
         String user, Supplier<Passwords> passwords, @Nullable Supplier<TlsMaterial> tls) {
-    private static final Logger LOG = LoggerFactory.getLogger(Credentials.class);
-
     /// {@return credentials that follow the files of `login`}
     ///
     /// Throws [IOException] when a file is unusable now.
     public static Credentials of(NodeLogin login, Renewals renewals) throws IOException {
-        login.warning()
-                .ifPresent(
-                        text -> LOG.warn("password file unreadable as text reason=\"{}\"", text));
         return new Credentials(
                 login.user(),
                 renewals.watch("passwords for nodes", login::passwords),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.acl;
 
+import dev.dunlin.base.text.PlainText;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -53,7 +54,7 @@ final class Declarations {
             }
             if (!words.getFirst().equals("user") || words.size() < 2) {
                 throw new IOException(
-                        place + " should start with user keyword followed by the username");
+                        place + " should start with user keyword followed by the username" + invisibleIn(words));
             }
             if (all.declared.containsKey(words.get(1))) {
                 throw new IOException(
@@ -62,6 +63,10 @@ final class Declarations {
             all.add(words.subList(1, words.size()), place);
         }
         return all.declared;
+    }
+
+    private static String invisibleIn(List<String> words) {
+        return PlainText.invisibleIn(PlainText.shown(String.join(" ", words)));
     }
 
     private void add(List<String> words, String place) throws IOException {
@@ -74,7 +79,7 @@ final class Declarations {
             heapBytes += name.length() + rights.heapBytes();
             users.requireRoom(heapBytes);
         } catch (RuleException e) {
-            findings.error(new IOException(place + ": " + e.withoutSecrets(), e));
+            findings.error(new IOException(place + ": " + e.withoutSecrets() + invisibleIn(words), e));
         }
         List<String> unused =
                 words.stream()

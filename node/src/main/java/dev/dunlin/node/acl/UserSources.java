@@ -74,7 +74,7 @@ public final class UserSources {
     /// @throws IOException saying what is wrong; nothing has changed then
     public void load() throws IOException {
         if (hasFile()) {
-            load(TextFiles.read(settings.path(AccessDirectives.ACL_FILE)));
+            load(TextFiles.readEdited(settings.path(AccessDirectives.ACL_FILE)));
         } else {
             replace(Declarations.ofConfiguration(settings.users(), users, STRICT));
         }
@@ -102,7 +102,7 @@ public final class UserSources {
                     }
                 };
         if (hasFile()) {
-            String text = TextFiles.read(settings.path(AccessDirectives.ACL_FILE));
+            String text = TextFiles.readEdited(settings.path(AccessDirectives.ACL_FILE));
             warnOfUnusedPassword(
                     Declarations.ofFile(
                             settings.get(AccessDirectives.ACL_FILE), text, users, findings),

@@ -73,7 +73,7 @@ public record CommandLine(int nodes, Settings settings) {
         }
         byte[] input = parser.readsStdin ? readAll(stdin) : new byte[0];
         if (parser.readsStdin) {
-            lines.load(ConfigText.of(input), "the standard input");
+            lines.load(ConfigFile.ofInput(input), "the standard input");
         }
         lines.load(parser.options.toString(), "the arguments");
         lines.check();

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.config;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.dunlin.base.build.Build;
 
 /// A configuration that a node cannot start with; the message is what the operator gets to read.
@@ -15,7 +12,6 @@ public final class ConfigException extends Exception {
     /// A line that cannot be used, told as redis-server tells it.
     ///
     /// @param source the file, or where else the line is from
-    /// @param line one character for each byte
     static ConfigException inLine(int number, String source, String line, String reason) {
         return new ConfigException(
                 "\n*** FATAL CONFIG FILE ERROR (Dunlin "
@@ -25,7 +21,7 @@ public final class ConfigException extends Exception {
                         + " of "
                         + source
                         + "\n>>> '"
-                        + new String(line.getBytes(ISO_8859_1), UTF_8)
+                        + line
                         + "'\n"
                         + reason);
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.config;
 
+import dev.dunlin.base.text.PlainText;
 import dev.dunlin.formats.codec.ConfigWords;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,6 +11,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the text of a redis.conf into [Settings].
@@ -20,6 +23,9 @@ public final class ConfigFile {
     private static final int INCLUDE_DEPTH_MAX = 16;
 
     private static final String BAD_DIRECTIVE = "Bad directive or wrong number of arguments";
+
+    /// A name also ends at a character that only looks like a space, because a password may follow.
+    private static final Pattern NAME = Pattern.compile("[^\\p{Z}\\p{C}\\uFFFD]+");
 
     private final Settings settings;
 
@@ -39,7 +45,7 @@ public final class ConfigFile {
         reader.problems = found;
         try {
             if (name.equals("-")) {
-                reader.load(ConfigText.of(stdin.readNBytes(INPUT_BYTES_MAX)), "");
+                reader.load(ofInput(stdin.readNBytes(INPUT_BYTES_MAX)), "");
             } else {
                 reader.load(read(Path.of(name)), name);
             }
@@ -50,12 +56,21 @@ public final class ConfigFile {
         return found;
     }
 
-    /// {@return the text of a file, see [ConfigText]}
+    /// {@return the text of the standard input, with one character for each byte}
+    static String ofInput(byte[] input) throws ConfigException {
+        try {
+            return PlainText.raw(input);
+        } catch (IOException e) {
+            throw new ConfigException("Fatal error, can't read the configuration from stdin: " + e.getMessage());
+        }
+    }
+
+    /// {@return the text of a file, with one character for each byte}
     ///
     /// @throws ConfigException with the message of redis-server
     static String read(Path file) throws ConfigException {
         try {
-            return TextFiles.read(file);
+            return TextFiles.readEdited(file);
         } catch (IOException e) {
             throw new ConfigException("Fatal error, can't open config file " + e.getMessage());
         }
@@ -93,20 +108,25 @@ public final class ConfigFile {
             try {
                 apply(line, depth);
             } catch (IllegalArgumentException e) {
-                String reason = String.valueOf(e.getMessage());
+                String shown = PlainText.shown(line);
+                String reason = e.getMessage() + PlainText.invisibleIn(shown);
                 if (problems == null) {
-                    throw ConfigException.inLine(i + 1, source, withoutPassword(line), reason);
+                    throw ConfigException.inLine(i + 1, source, withoutPassword(shown), reason);
                 }
                 String place = source.isEmpty() ? "" : source + ":" + (i + 1) + ": ";
                 // An unknown directive may have a password.
-                problems.add(place + line.split("\\s", 2)[0] + ": " + reason);
+                problems.add(place + nameOf(shown) + ": " + reason);
             }
         }
     }
 
+    private static String nameOf(String line) {
+        return NAME.matcher(line).results().map(MatchResult::group).findFirst().orElse("");
+    }
+
     /// {@return a line as the log may show it}
     private String withoutPassword(String line) {
-        String name = line.split("\\s", 2)[0];
+        String name = nameOf(line);
         Setting<?> setting = settings.find(name);
         boolean secret =
                 setting == null

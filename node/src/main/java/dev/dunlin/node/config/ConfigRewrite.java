@@ -47,7 +47,7 @@ public final class ConfigRewrite {
     /// @throws IOException when it cannot be read or written
     public static void write(Path file, Settings settings, List<List<String>> users)
             throws IOException {
-        String before = Files.exists(file) ? TextFiles.read(file) : "";
+        String before = Files.exists(file) ? TextFiles.readEdited(file) : "";
         TextFiles.replace(file, text(before, settings, users));
     }
 
@@ -187,10 +187,6 @@ public final class ConfigRewrite {
             }
             blank = line.isEmpty();
             text.append(line).append('\n');
-        }
-        if (text.lastIndexOf("\0", 1) >= 0) {
-            // With a NUL in its first two bytes, the file would be read as UTF-16.
-            text.insert(0, "#\n");
         }
         return text.toString();
     }

@@ -136,7 +136,7 @@ public final class NetworkDirectives {
     // spotless:on
 
     /// The directives that name files which all nodes of a process share.
-    static final List<Setting<String>> SHARED_FILES =
+    public static final List<Setting<String>> SHARED_FILES =
             List.of(
                     TLS_CERT_FILE,
                     TLS_KEY_FILE,

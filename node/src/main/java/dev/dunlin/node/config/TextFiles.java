@@ -4,6 +4,8 @@ package dev.dunlin.node.config;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.base.file.AtomicFile;
+import dev.dunlin.base.file.SmallFile;
+import dev.dunlin.base.text.PlainText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
@@ -12,22 +14,31 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Reads and replaces the files that people edit: redis.conf, the ACL file, passwords. A text has one character for each byte.
+/// Reads and replaces a node's small files. A text has one character for each byte.
 public final class TextFiles {
     private static final int BYTES_MAX = 16 << 20;
 
     private TextFiles() {}
 
-    /// {@return the text, see [ConfigText]}
+    /// {@return the text of a file that the node has written} A damaged file is no error here, because its reader may be able to repair it.
     ///
     /// @throws IOException whose message names the file and the reason
     public static String read(Path file) throws IOException {
+        return read(file, bytes -> new String(bytes, ISO_8859_1));
+    }
+
+    /// Same as [#read(Path)], for a file that people edit, such as redis.conf. It must be [PlainText].
+    public static String readEdited(Path file) throws IOException {
+        return read(file, PlainText::raw);
+    }
+
+    private static String read(Path file, SmallFile.Decoder decoder) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(BYTES_MAX + 1);
             if (bytes.length > BYTES_MAX) {
                 throw new IOException("it is larger than 16 MB");
             }
-            return ConfigText.of(bytes);
+            return decoder.decode(bytes);
         } catch (IOException e) {
             String reason =
                     switch (e) {
@@ -39,8 +50,10 @@ public final class TextFiles {
         }
     }
 
-    /// {@return the passwords in a text, one for each line; throws if there is none}
+    /// {@return the passwords in a text, one for each line; throws if there is none, or if it is not UTF-8}
     public static List<String> passwords(String text) throws IOException {
+        // Clients and other nodes send UTF-8.
+        var _ = PlainText.decode(text);
         List<String> lines =
                 text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
         if (lines.isEmpty()) {

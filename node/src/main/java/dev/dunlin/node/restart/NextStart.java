@@ -67,7 +67,7 @@ record NextStart(Settings settings, Users users, LinkSecurity security) {
         try {
             return settings.get(file).isEmpty()
                     ? List.of()
-                    : TextFiles.passwords(TextFiles.read(settings.path(file)));
+                    : TextFiles.passwords(TextFiles.readEdited(settings.path(file)));
         } catch (IOException e) {
             throw new IOException(file.name() + ": " + e.getMessage(), e);
         }

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import dev.dunlin.base.text.PlainText;
 import dev.dunlin.node.acl.UserSources;
 import dev.dunlin.node.config.AccessDirectives;
 import dev.dunlin.node.config.Directives;
@@ -76,7 +74,7 @@ final class SecretFiles {
         }
         try {
             Path path = settings.path(directive);
-            String text = TextFiles.read(path);
+            String text = TextFiles.readEdited(path);
             use.take(text);
             return Optional.of(new SecretFile(path, use, text));
         } catch (IOException e) {
@@ -92,16 +90,7 @@ final class SecretFiles {
                     "a line of {} begins with #, and is a password like any other line; remove it if it is meant as a comment",
                     directive.name());
         }
-        if (lines.stream().anyMatch(line -> !isUtf8(line))) {
-            LOG.warn(
-                    "a password in {} is not UTF-8 text, so most clients and other nodes cannot send it; save the file as UTF-8",
-                    directive.name());
-        }
         return lines;
-    }
-
-    private static boolean isUtf8(String bytes) {
-        return new String(bytes.getBytes(ISO_8859_1), UTF_8).indexOf('\uFFFD') < 0;
     }
 
     private void masterAuth(String bytes) throws IOException {
@@ -111,7 +100,7 @@ final class SecretFiles {
                             new Settings.Change(
                                     Directives.MASTER_AUTH,
                                     Directives.MASTER_AUTH.name(),
-                                    new String(bytes.getBytes(ISO_8859_1), UTF_8))));
+                                    PlainText.decode(bytes))));
         } catch (Settings.RefusedException e) {
             throw new IOException(e.reason(), e);
         }
@@ -141,7 +130,7 @@ final class SecretFiles {
         /// In the background.
         private void read() {
             try {
-                String text = TextFiles.read(path);
+                String text = TextFiles.readEdited(path);
                 loop.offer(() -> take(text));
             } catch (IOException e) {
                 loop.offer(() -> failed(String.valueOf(e.getMessage())));

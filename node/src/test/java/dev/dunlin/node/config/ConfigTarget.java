@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.config.StoredConfiguration;
+import dev.dunlin.base.text.PlainText;
 import dev.dunlin.clusterbus.model.PersistedState;
 import dev.dunlin.clusterbus.store.NodesConf;
 import dev.dunlin.clusterbus.store.NodesConfException;
@@ -19,7 +20,6 @@ import dev.dunlin.node.fuzz.Samples;
 import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.server.Families;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -51,15 +51,21 @@ public final class ConfigTarget implements FuzzTarget {
                 "user a on >secret ~k* %R~r &c +@all -config|set (+get ~x)\nuser default off nopass +select|0\n");
         List<byte[]> all = new ArrayList<>(Samples.ofRelease("nodes.conf(.stored)?"));
         texts.forEach(text -> all.add(Samples.bytes(text)));
-        all.add("port 1\r\n".getBytes(StandardCharsets.UTF_16));
+        all.add("\uFEFFport 1\r\n".getBytes(UTF_8));
         return all;
     }
 
     @Override
     public boolean run(byte[] input) throws Exception {
-        String text = ConfigText.of(input);
+        String text;
+        try {
+            text = PlainText.raw(input);
+        } catch (IOException _) {
+            // It is no redis.conf and no ACL file, but the other readers get any bytes.
+            text = "";
+        }
         return List.of(
-                        redisConf(text),
+ !text.isEmpty() && redisConf(text),
                         aclFile(text),
                         nodesConf(new String(input, UTF_8)),
                         stored(Samples.text(input)))
@@ -78,7 +84,7 @@ public final class ConfigTarget implements FuzzTarget {
         } catch (ConfigException | IOException _) {
             return false;
         }
-        String rewritten = ConfigText.of(Samples.bytes(ConfigRewrite.text(text, settings, users)));
+        String rewritten = PlainText.raw(Samples.bytes(ConfigRewrite.text(text, settings, users)));
         assertThat(includes(rewritten)).as("a value has become an include").isFalse();
         Settings again = read(rewritten);
         for (Setting<?> setting : Directives.all()) {
@@ -134,7 +140,7 @@ public final class ConfigTarget implements FuzzTarget {
         }
         List<List<String>> users = sources.declarations();
         sources.load(
-                ConfigText.of(
+                PlainText.raw(
                         Samples.bytes(
                                 users.stream().map(User::line).collect(Collectors.joining("\n")))));
         checkSame(sources.declarations(), users);

@@ -6,7 +6,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.node.command.table.CommandTable;
+import dev.dunlin.node.server.Families;
+import dev.dunlin.node.tools.CheckConfig;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
+import java.io.PrintStream;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,24 +32,14 @@ class ConfigTextTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "UTF-8, '', LF",
-        "UTF-8, '', CRLF",
-        "UTF-8, '', CR",
-        "UTF-8, mark, CRLF",
-        "UTF-16LE, mark, CRLF",
-        "UTF-16BE, mark, LF",
-        "UTF-16LE, '', CR",
-        "UTF-16BE, '', CRLF",
-    })
-    void givenAnyEncodingAndLineEnd_whenLoadedAndRewritten_thenTheValuesAreTheSame(
-            String encoding, String mark, String end) throws Exception {
+    @CsvSource({"'', LF", "'', CRLF", "mark, LF", "mark, CRLF"})
+    void givenAMarkOrCrLf_whenLoadedAndRewritten_thenTheValuesAreTheSame(String mark, String end) throws Exception {
         String text =
                 (mark.isEmpty() ? "" : "\uFEFF")
                         + "# Größe\n\n\nport 7001\n  \nrequirepass \"pass wörd\"\nsave 60 1\nsave 5 9\n";
-        String ends = end.equals("CR") ? "\r" : end.equals("LF") ? "\n" : "\r\n";
+        String ends = end.equals("LF") ? "\n" : "\r\n";
         Path file = dir.resolve("redis.conf");
-        Files.write(file, text.replace("\n", ends).getBytes(Charset.forName(encoding)));
+        Files.write(file, text.replace("\n", ends).getBytes(UTF_8));
 
         for (int round = 0; round < 2; round++) {
             Settings settings = load(file);
@@ -54,6 +50,65 @@ class ConfigTextTest {
             ConfigRewrite.write(file, settings, List.of());
         }
         assertThat(Files.readString(file, UTF_8)).startsWith("# Größe\n\nport 7001\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-16, LF, UTF-16", "UTF-16LE, LF, UTF-16", "UTF-8, CR, CR alone"})
+    void givenUtf16OrLoneCrs_whenLoadedOrChecked_thenTheRefusalNamesTheCause(
+            String encoding, String end, String cause) throws Exception {
+        byte[] bytes =
+                "# ours\nrequirepass hidden\n"
+                        .replace("\n", end.equals("CR") ? "\r" : "\n")
+                        .getBytes(Charset.forName(encoding));
+        Path file = Files.write(dir.resolve("part.conf"), bytes);
+        Path outer = Files.writeString(dir.resolve("redis.conf"), "include " + file + "\n");
+
+        for (String name : List.of(file.toString(), outer.toString(), "-")) {
+            assertThatThrownBy(() -> CommandLine.parse(List.of(name), new ByteArrayInputStream(bytes)))
+                    .hasMessageContaining(cause);
+            assertThat(check(name, bytes)).startsWith("error: ").contains(cause);
+        }
+        for (String directive :
+                List.of("aclfile", "requirepass-file", "masterauth-file", "cluster-bus-secret-file", "tls-key-file")) {
+            assertThat(check("-", (directive + " " + file).getBytes(UTF_8)))
+                    .startsWith("error: ")
+                    .contains(cause);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "include, requirepass_hidden",
+        "include, _requirepass hidden",
+        "aclfile, user_ann on >hidden",
+        "aclfile, user ann on_>hidden"
+    })
+    void givenANonBreakingSpace_whenChecked_thenTheErrorNamesItAndNoPassword(String directive, String line)
+            throws Exception {
+        Path file = Files.writeString(dir.resolve("pasted"), line.replace('_', '\u00a0'));
+
+        assertThat(check("-", (directive + " " + file).getBytes(UTF_8)))
+                .contains("U+00A0 (NO-BREAK SPACE)")
+                .doesNotContain("hidden");
+    }
+
+    @Test
+    void givenANonBreakingSpaceBeforeAPassword_whenLoaded_thenTheLineIsRedacted() throws Exception {
+        Path file = Files.writeString(dir.resolve("redis.conf"), "requirepass\u00a0hidden\n");
+
+        assertThatThrownBy(() -> load(file)).hasMessageContaining("U+00A0").hasMessageNotContaining("hidden");
+    }
+
+    private static String check(String name, byte[] input) {
+        var out = new ByteArrayOutputStream();
+        int status =
+                CheckConfig.run(
+                        List.of(name),
+                        new CommandTable(Families.all()).catalog(),
+                        new ByteArrayInputStream(input),
+                        new PrintStream(out, true, UTF_8));
+        assertThat(status).isEqualTo(1);
+        return out.toString(UTF_8);
     }
 
     @Test

@@ -51,7 +51,7 @@ public final class PasswordOptions {
         Path path = file == null ? null : environment.workingDirectory().resolve(file);
         return new NodeLogin(
                 user == null ? environment.variable("DUNLIN_USER") : user,
-                path == null ? password(terminal, environment) : firstPassword(terminal, path),
+                path == null ? password(terminal, environment) : firstPassword(path),
                 path,
                 tls);
     }
@@ -68,11 +68,8 @@ public final class PasswordOptions {
         }
     }
 
-    private static String firstPassword(Terminal terminal, Path path) {
+    private static String firstPassword(Path path) {
         try {
-            new NodeLogin("", "", path, null)
-                    .warning()
-                    .ifPresent(text -> terminal.note("warning: " + text));
             return Passwords.read(path).all().getFirst();
         } catch (IOException e) {
             throw CliException.usage(

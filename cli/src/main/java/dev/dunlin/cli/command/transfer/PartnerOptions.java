@@ -73,7 +73,6 @@ public final class PartnerOptions {
     private Servers open(Session session, DataOptions cluster, DataRun run) throws IOException {
         if (address != null && directory == null) {
             NodeLogin given = login.login(session.environment());
-            given.warning().ifPresent(text -> run.progress().note("warning: " + text));
             List<String> seeds = DataOptions.addresses(address);
             return cluster.servers(seeds, given, session.leads(seeds, context(session)), run)
                     .asSecondCluster();

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.file;
 
+import dev.dunlin.base.text.PlainText;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Reads a text file with certificates or secrets, whichever system has saved it.
+/// Reads a small [PlainText] file, such as one with certificates or secrets.
 public final class SmallFile {
     /// The certificates of all public CAs together take a twentieth of this.
     private static final int BYTES_MAX = 4 << 20;
@@ -20,6 +20,17 @@ public final class SmallFile {
     ///
     /// @throws IOException naming the file and what is wrong with it
     public static List<String> lines(Path file) throws IOException {
+        return lines(file, bytes -> PlainText.decode(PlainText.raw(bytes)));
+    }
+
+    /// Makes text of a file's bytes, or throws with the reason.
+    @FunctionalInterface
+    public interface Decoder {
+        String decode(byte[] bytes) throws IOException;
+    }
+
+    /// Same as [#lines(Path)], for a file that need not be UTF-8.
+    public static List<String> lines(Path file, Decoder decoder) throws IOException {
         // Opening a pipe could take for ever.
         if (!Files.isRegularFile(file)) {
             throw new IOException("cannot read " + file + ": no such file");
@@ -33,8 +44,12 @@ public final class SmallFile {
         if (bytes.length > BYTES_MAX) {
             throw new IOException("cannot read " + file + ": it is larger than 4 MiB");
         }
-        boolean wide = bytes.length > 1 && (bytes[0] & bytes[1] & 0xfe) == 0xfe;
-        String text = new String(bytes, wide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+        String text;
+        try {
+            text = decoder.decode(bytes);
+        } catch (IOException e) {
+            throw new IOException("cannot read " + file + ": " + e.getMessage(), e);
+        }
         // Files that were concatenated have a byte order mark each.
         return text.replace("\uFEFF", "")
                 .lines()

@@ -4,7 +4,6 @@ package dev.dunlin.base.secrets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// How to log in at nodes, according to the options and the environment.
@@ -43,15 +42,6 @@ public record NodeLogin(
             return Passwords.read(passwordFile);
         }
         return new Passwords(password.isEmpty() ? List.of() : List.of(password));
-    }
-
-    /// {@return why a login may fail although the password in the file is right}
-    ///
-    /// It is no refusal, because an earlier release may have set the password from the same file.
-    public Optional<String> warning() throws IOException {
-        return passwordFile == null || passwords().areText()
-                ? Optional.empty()
-                : Optional.of(Passwords.notText(passwordFile));
     }
 
     /// Leaves out the password, because this may end up in a log.

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.secrets;
 
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.dunlin.base.file.SmallFile;
+import dev.dunlin.base.text.PlainText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -21,9 +25,12 @@ public record Passwords(List<String> all) {
 
     /// {@return the passwords of a file that has one a line}
     ///
-    /// Comments come last. They are still tried, because an earlier release may have made one a password.
+    /// A comment is never preferred to a password, so comments come last. They are still tried, because a node accepts every line of its file.
     public static Passwords read(Path file) throws IOException {
-        List<String> lines = SmallFile.lines(file);
+        return of(file, SmallFile.lines(file));
+    }
+
+    private static Passwords of(Path file, List<String> lines) throws IOException {
         if (lines.isEmpty() || lines.size() > COUNT_MAX) {
             throw new IOException(file + " must hold 1 to " + COUNT_MAX + " passwords, one a line");
         }
@@ -31,20 +38,29 @@ public record Passwords(List<String> all) {
                 lines.stream().sorted(Comparator.comparing(SmallFile::isComment)).toList());
     }
 
-    /// {@return the passwords of a file, for a user or a cluster that is to get them} A comment never becomes a password.
+    /// {@return the passwords of a file, for a cluster that is to get them} A comment never becomes a password.
     ///
     /// @param notes gets a line if the file may be meant otherwise than it is read
     public static Passwords readNew(Path file, Consumer<String> notes) throws IOException {
-        Passwords read = read(file);
-        if (!read.areText()) {
-            throw new IOException(notText(file));
-        }
-        List<String> lines = read.all();
-        List<String> passwords = lines.stream().filter(line -> !SmallFile.isComment(line)).toList();
+        return read(file).withoutComments(file, notes);
+    }
+
+    /// Same as [#readNew], for a user. The manual promises that this file may also be UTF-16 with a byte order mark.
+    public static Passwords readOfUser(Path file, Consumer<String> notes) throws IOException {
+        return of(file, SmallFile.lines(file, Passwords::decodeOfUser)).withoutComments(file, notes);
+    }
+
+    private static String decodeOfUser(byte[] bytes) throws IOException {
+        boolean marked = bytes.length > 1 && (bytes[0] & bytes[1] & 0xfe) == 0xfe;
+        return PlainText.decode(PlainText.raw(marked ? new String(bytes, UTF_16).getBytes(UTF_8) : bytes));
+    }
+
+    private Passwords withoutComments(Path file, Consumer<String> notes) throws IOException {
+        List<String> passwords = all.stream().filter(line -> !SmallFile.isComment(line)).toList();
         if (passwords.isEmpty()) {
             throw new IOException(file + " has only comments, which begin with # and a space");
         }
-        if (passwords.size() < lines.size()) {
+        if (passwords.size() < all.size()) {
             notes.accept(
                     "note: the lines of "
                             + file
@@ -57,18 +73,6 @@ public record Passwords(List<String> all) {
                             + " begins with #, and is a password; if it is meant as a comment, put a space after the #");
         }
         return new Passwords(passwords);
-    }
-
-    /// {@return whether their file was in an encoding that is understood} Otherwise they are not what its author typed.
-    boolean areText() {
-        return all.stream()
-                .noneMatch(line ->
-                        line.indexOf('\0') >= 0
-                                || (line.indexOf('\uFFFD') >= 0 && !SmallFile.isComment(line)));
-    }
-
-    static String notText(Path file) {
-        return file + " is not UTF-8 text, so its password is misread; save it as UTF-8";
     }
 
     /// Leaves out the passwords, because this is logged.

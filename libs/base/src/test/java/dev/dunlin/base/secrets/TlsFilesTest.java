@@ -91,10 +91,17 @@ class TlsFilesTest {
                         + Files.readString(issued.key())
                         + "a remark\n"
                         + Files.readString(issued.certificate());
-        for (var charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
-            Files.writeString(directory.resolve("both"), both.replace("\n", "\r\n"), charset);
-            assertThat(load("both", "both", "")).isEqualTo(load("a.crt", "a.key", ""));
-        }
+        Path file = directory.resolve("both");
+
+        Files.writeString(file, both.replace("\n", "\r\n"));
+        assertThat(load("both", "both", "")).isEqualTo(load("a.crt", "a.key", ""));
+        Files.writeString(file, both.replace("\uFEFF", "f\u00fcr a\n"), StandardCharsets.ISO_8859_1);
+        assertThat(load("both", "both", "")).isEqualTo(load("a.crt", "a.key", ""));
+
+        Files.writeString(file, both, StandardCharsets.UTF_16LE);
+        assertThatThrownBy(() -> load("both", "both", "")).hasMessageContaining("UTF-16");
+        Files.writeString(file, both.replace(' ', '\u00a0'));
+        assertThatThrownBy(() -> load("both", "both", "")).hasMessageContaining("U+00A0");
     }
 
     @Test

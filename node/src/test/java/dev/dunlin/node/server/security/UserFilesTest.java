@@ -24,7 +24,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Users, passwords and renamed commands from the files that people bring.
 @SystemTest
@@ -102,15 +100,12 @@ class UserFilesTest {
         return out.toString(StandardCharsets.UTF_8);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
-    void givenAnAclFileFromWindows_whenItIsLoadedAndSaved_thenRedisReadsTheSameUsers(
-            String encoding) throws Exception {
+    @Test
+    void givenAnAclFileFromWindows_whenItIsLoadedAndSaved_thenRedisReadsTheSameUsers() throws Exception {
         Path file = dir.resolve("users.acl");
         Files.writeString(
                 file,
-                "\uFEFFuser default off\r\n\r\n# ours\r\nuser ann on >pw +acl (+get %R~a*)\r\n",
-                Charset.forName(encoding));
+                "\uFEFFuser default off\r\n\r\n# ours\r\nuser ann on >pw +acl (+get %R~a*)\r\n");
         try (Node node = start("aclfile users.acl")) {
             assertThat(ask(node, "SET", "a", "1")).startsWith("-NOAUTH");
             assertThat(as(node.port(), "ann", "pw", "ACL", "SAVE")).isEqualTo("+OK");

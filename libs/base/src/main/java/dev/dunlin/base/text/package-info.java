@@ -1,0 +1,6 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Text that people and other programs read or write: what a text file may contain ([PlainText]).
+@NullMarked
+package dev.dunlin.base.text;
+
+import org.jspecify.annotations.NullMarked;
