@@ -2,7 +2,9 @@
 package dev.dunlin.cli.output;
 
 import dev.dunlin.base.cluster.HostPort;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.google.protobuf.ByteString;
+import dev.dunlin.base.text.Escapes;
 import dev.dunlin.controlplane.v1.LoadMetric;
 import dev.dunlin.controlplane.v1.Node;
 import dev.dunlin.controlplane.v1.NodeHealth;
@@ -89,13 +91,7 @@ public final class Words {
 
     /// {@return a key as text; bytes that are not UTF-8 are written as `\xNN`}
     public static String key(ByteString key) {
-        if (key.isValidUtf8()) {
-            return key.toStringUtf8();
-        }
-        var text = new StringBuilder();
-        key.forEach(b ->
-                text.append(b < 0 ? String.format(Locale.ROOT, "\\x%02x", b) : (char) (byte) b));
-        return text.toString();
+        return key.isValidUtf8() ? key.toStringUtf8() : Escapes.hex(key.toString(ISO_8859_1), c -> c > 0x7f);
     }
 
     /// {@return `REBALANCE_SLOTS` as `rebalance slots`}
@@ -149,14 +145,7 @@ public final class Words {
 
     /// {@return the text with control characters as `\xNN`, so that it stays on its line and cannot steer a terminal}
     public static String printable(String text) {
-        var shown = new StringBuilder();
-        text.chars()
-                .forEach(c ->
-                        shown.append(
-                                Character.isISOControl(c)
-                                        ? String.format(Locale.ROOT, "\\x%02x", c)
-                                        : (char) c));
-        return shown.toString();
+        return Escapes.hex(text, Character::isISOControl);
     }
 
     /// {@return `1 slot`, `2 slots`}

@@ -13,6 +13,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.dunlin.base.Invariant;
 import dev.dunlin.base.advice.Advice;
+import dev.dunlin.base.text.Escapes;
 import java.lang.foreign.MemorySegment;
 import java.time.Instant;
 
@@ -27,7 +28,7 @@ class ArchitectureTest {
                     .dependOnClassesThat(
                             resideInAnyPackage("dev.dunlin..", "io.netty.channel..", "org.slf4j..")
                                     .and(not(resideInAnyPackage(ROOT + "..")))
-                                    .and(not(belongToAnyOf(Invariant.class, Advice.class))))
+                                    .and(not(belongToAnyOf(Invariant.class, Advice.class, Escapes.class))))
                     .because("tools read and write these formats without a node");
 
     @ArchTest

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.audit;
 
+import dev.dunlin.base.text.Escapes;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
@@ -50,17 +50,6 @@ public final class AuditRecord {
     }
 
     private static String quoted(String text) {
-        var out = new StringBuilder("\"");
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c < ' ' || c > '~') {
-                out.append("\\u").append(HexFormat.of().toHexDigits(c));
-            } else if (c == '"' || c == '\\') {
-                out.append('\\').append(c);
-            } else {
-                out.append(c);
-            }
-        }
-        return out.append('"').toString();
+        return Escapes.jsonString(text, Escapes::isBeyondAscii);
     }
 }

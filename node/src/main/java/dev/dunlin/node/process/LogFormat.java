@@ -3,9 +3,9 @@ package dev.dunlin.node.process;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import dev.dunlin.base.text.Escapes;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -77,32 +77,21 @@ record LogFormat(String layout, String timestamps) {
 
     /// {@return the text without anything that ends a line or controls a terminal}
     static String oneLine(String text) {
-        return escaped(text, false);
+        return Escapes.unicode(shortened(text), LogFormat::isControl);
     }
 
     private static String quoted(String text) {
-        return '"' + escaped(text, true) + '"';
+        return Escapes.jsonString(shortened(text), LogFormat::isControl);
     }
 
-    private static String escaped(String text, boolean inQuotes) {
-        var out = new StringBuilder();
-        int chars = Math.min(text.length(), TEXT_CHARS_MAX);
-        for (int i = 0; i < chars; i++) {
-            char c = text.charAt(i);
-            if (c == '\n') {
-                out.append("\\n");
-            } else if (Character.isISOControl(c)
-                    || Character.getType(c) == Character.LINE_SEPARATOR
-                    || Character.getType(c) == Character.PARAGRAPH_SEPARATOR) {
-                out.append("\\u").append(HexFormat.of().toHexDigits(c));
-            } else if (inQuotes && (c == '"' || c == '\\')) {
-                out.append('\\').append(c);
-            } else {
-                out.append(c);
-            }
-        }
-        return chars == text.length()
-                ? out.toString()
-                : out + "... (" + (text.length() - chars) + " more characters)";
+    private static boolean isControl(int c) {
+        return Character.isISOControl(c)
+                || Character.getType(c) == Character.LINE_SEPARATOR
+                || Character.getType(c) == Character.PARAGRAPH_SEPARATOR;
+    }
+
+    private static String shortened(String text) {
+        int more = text.length() - TEXT_CHARS_MAX;
+        return more <= 0 ? text : text.substring(0, TEXT_CHARS_MAX) + "... (" + more + " more characters)";
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.tools;
 
+import dev.dunlin.base.text.Escapes;
 import dev.dunlin.clusterbus.store.NodesConfException;
 import dev.dunlin.clusterbus.store.NodesConfFile;
 import dev.dunlin.clusterbus.transport.BusSecrets;
@@ -118,6 +119,6 @@ public final class CheckConfig {
     }
 
     private static String printable(String text) {
-        return text.replaceAll("\\p{Cc}", "?");
+        return Escapes.hex(text, Character::isISOControl);
     }
 }

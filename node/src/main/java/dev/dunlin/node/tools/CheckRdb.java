@@ -3,6 +3,7 @@ package dev.dunlin.node.tools;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.base.text.Escapes;
 import dev.dunlin.formats.rdb.RdbFormatException;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.RdbReader;
@@ -215,11 +216,6 @@ public final class CheckRdb {
 
     /// Escapes everything that is not printable, so that a file cannot send control codes to the terminal.
     private static String printable(String text) {
-        var printable = new StringBuilder();
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            printable.append(c >= ' ' && c < 127 ? "" + c : String.format("\\x%02x", (int) c));
-        }
-        return printable.toString();
+        return Escapes.hex(text, Escapes::isBeyondAscii);
     }
 }

@@ -3,9 +3,9 @@ package dev.dunlin.backup.log;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.base.text.Escapes;
 import dev.dunlin.formats.aof.LoggedName;
 import dev.dunlin.formats.rdb.ValueCommands;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 
@@ -34,15 +34,8 @@ public final class CommandText {
 
     /// {@return the beginning of a word in double quotes, with the escapes that redis-cli reads}
     public static String escaped(byte[] word, int bytesMax) {
-        var text = new StringBuilder("\"");
-        for (int i = 0; i < Math.min(word.length, bytesMax); i++) {
-            if (word[i] < ' ' || word[i] > '~') {
-                text.append("\\x").append(HexFormat.of().toHexDigits(word[i]));
-            } else {
-                text.append(word[i] == '"' || word[i] == '\\' ? "\\" : "").append((char) word[i]);
-            }
-        }
-        return text.append(word.length > bytesMax ? "\"..." : "\"").toString();
+        String start = new String(word, 0, Math.min(word.length, bytesMax), ISO_8859_1);
+        return '"' + Escapes.hex(Escapes.quotes(start), Escapes::isBeyondAscii) + (word.length > bytesMax ? "\"..." : "\"");
     }
 
     /// {@return the name and the first argument, for a message}

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Text that people and other programs read or write: what a text file may contain ([PlainText]).
+/// Text that people and other programs read or write: what a text file may contain ([PlainText]), and how any text is shown safely ([Escapes]).
 @NullMarked
 package dev.dunlin.base.text;
 

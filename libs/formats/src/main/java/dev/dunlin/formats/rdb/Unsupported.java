@@ -2,8 +2,9 @@
 package dev.dunlin.formats.rdb;
 
 import static dev.dunlin.base.advice.Advice.commandName;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.util.Locale;
+import dev.dunlin.base.text.Escapes;
 import org.jspecify.annotations.Nullable;
 
 /// Valid data of another server that Dunlin cannot store, and what to do about it.
@@ -45,14 +46,7 @@ public record Unsupported(String what, String nextStep) {
     }
 
     static String quoted(byte[] key) {
-        var text = new StringBuilder("'");
-        for (int i = 0; i < Math.min(key.length, KEY_BYTES_SHOWN); i++) {
-            int c = key[i] & 0xff;
-            text.append(
-                    c >= ' ' && c < 127
-                            ? Character.toString(c)
-                            : String.format(Locale.ROOT, "\\x%02x", c));
-        }
-        return text.append(key.length > KEY_BYTES_SHOWN ? "...'" : "'").toString();
+        String start = new String(key, 0, Math.min(key.length, KEY_BYTES_SHOWN), ISO_8859_1);
+        return "'" + Escapes.hex(start, Escapes::isBeyondAscii) + (key.length > KEY_BYTES_SHOWN ? "...'" : "'");
     }
 }
