@@ -34,6 +34,9 @@ public final class Glob {
     /// Whether the part after a star matches nowhere in the rest of the text. Then earlier stars need not try any further.
     private boolean hopeless;
 
+    /// The text, while one on the heap is being matched. Addresses are then its indexes.
+    private byte @Nullable [] array;
+
     public Glob(byte[] pattern) {
         this(pattern, false);
     }
@@ -73,13 +76,23 @@ public final class Glob {
                 : null;
     }
 
+    /// {@return whether the pattern matches all of this text}
+    public boolean matches(byte[] text) {
+        array = text;
+        try {
+            return matches(0, text.length);
+        } finally {
+            array = null;
+        }
+    }
+
     /// {@return whether the pattern matches all of these bytes}
     public boolean matches(long address, int bytes) {
         // Most texts that do not match differ in the plain start. The last byte is left over,
         // because the end of a text has its own rules.
         int plain = ignoreCase ? 0 : Math.clamp(bytes - 1L, 0, plainBytes);
         for (int i = 0; i < plain; i++) {
-            if (pattern[i] != Memory.getByte(address + i)) {
+            if (pattern[i] != byteAt(address + i)) {
                 return false;
             }
         }
@@ -102,7 +115,7 @@ public final class Glob {
                 }
                 case '?' -> at++;
                 case '[' -> {
-                    p = matchClass(p, Memory.getByte(at));
+                    p = matchClass(p, byteAt(at));
                     if (p < 0) {
                         return false;
                     }
@@ -112,7 +125,7 @@ public final class Glob {
                     if (pattern[p] == '\\' && p + 1 < pattern.length) {
                         p++;
                     }
-                    if (fold(pattern[p]) != fold(Memory.getByte(at))) {
+                    if (fold(pattern[p]) != fold(byteAt(at))) {
                         return false;
                     }
                     at++;
@@ -141,7 +154,7 @@ public final class Glob {
         byte next = pattern[p + 1];
         boolean isPlain = !ignoreCase && !isSpecial(next);
         for (long at = text; at < end; at++) {
-            if (isPlain && Memory.getByte(at) != next) {
+            if (isPlain && byteAt(at) != next) {
                 stepsLeft--;
             } else if (matches(p + 1, at, end, nesting + 1)) {
                 return true;
@@ -184,6 +197,10 @@ public final class Glob {
             p++;
         }
         return match != negated ? p : -1;
+    }
+
+    private byte byteAt(long address) {
+        return array == null ? Memory.getByte(address) : array[(int) address];
     }
 
     private byte fold(byte c) {

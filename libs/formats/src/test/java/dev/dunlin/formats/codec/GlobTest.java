@@ -61,7 +61,9 @@ class GlobTest {
 
     private boolean matches(String glob, String text, boolean ignoreCase) {
         Memory.copyIn(text.getBytes(ISO_8859_1), 0, region.address(), text.length());
-        return new Glob(glob.getBytes(ISO_8859_1), ignoreCase)
-                .matches(region.address(), text.length());
+        var matcher = new Glob(glob.getBytes(ISO_8859_1), ignoreCase);
+        boolean onHeap = matcher.matches(text.getBytes(ISO_8859_1));
+        assertThat(matcher.matches(region.address(), text.length())).isEqualTo(onHeap);
+        return onHeap;
     }
 }

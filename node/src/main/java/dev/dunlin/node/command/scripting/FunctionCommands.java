@@ -21,7 +21,9 @@ import static dev.dunlin.node.command.args.Flag.STALE;
 import static dev.dunlin.node.command.args.Flag.STREAMS_ARGS;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 import static dev.dunlin.node.command.scripting.Scripting.guarded;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.formats.codec.Glob;
 import dev.dunlin.formats.rdb.FunctionPayload;
 import dev.dunlin.formats.rdb.RdbFormatException;
 import dev.dunlin.lua.LuaState;
@@ -34,7 +36,6 @@ import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.docs.HelpText;
 import dev.dunlin.node.command.scripting.FunctionRegistry.Function;
 import dev.dunlin.node.command.scripting.FunctionRegistry.Library;
-import dev.dunlin.node.command.support.TextGlob;
 import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
@@ -310,7 +311,7 @@ final class FunctionCommands {
 
     private void list(CommandContext ctx, Args args, ReplyWriter reply) {
         boolean withCode = false;
-        TextGlob pattern = null;
+        Glob pattern = null;
         for (int i = 2; i < args.count(); i++) {
             if (!withCode && args.is(i, "withcode")) {
                 withCode = true;
@@ -319,7 +320,7 @@ final class FunctionCommands {
                     throw new CommandException(
                             RespError.of("ERR library name argument was not given"));
                 }
-                pattern = new TextGlob(args.text(i));
+                pattern = new Glob(args.copy(i), true);
             } else {
                 throw new CommandException(
                         RespError.ofBytes(
@@ -329,7 +330,7 @@ final class FunctionCommands {
         }
         List<Library> shown = new ArrayList<>();
         for (Library library : registry(ctx).libraries()) {
-            if (pattern == null || pattern.matches(library.name())) {
+            if (pattern == null || pattern.matches(library.name().getBytes(ISO_8859_1))) {
                 shown.add(library);
             }
         }

@@ -5,7 +5,9 @@ import static dev.dunlin.node.command.Rows.command;
 import static dev.dunlin.node.command.Rows.container;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.STALE;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.formats.codec.Glob;
 import dev.dunlin.node.command.ClientPerspective;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
@@ -15,7 +17,6 @@ import dev.dunlin.node.command.docs.CommandDescriptions;
 import dev.dunlin.node.command.docs.CommandDocs;
 import dev.dunlin.node.command.docs.CommandRows;
 import dev.dunlin.node.command.docs.HelpText;
-import dev.dunlin.node.command.support.TextGlob;
 import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.command.table.CommandTable;
 import dev.dunlin.node.observe.BuiltInModule;
@@ -183,8 +184,8 @@ public final class CommandCommands {
             return command -> command.categories().contains(value);
         }
         if (args.is(3, "pattern")) {
-            var pattern = new TextGlob(value);
-            return command -> pattern.matches(command.name());
+            var pattern = new Glob(args.copy(4), true);
+            return command -> pattern.matches(command.name().getBytes(ISO_8859_1));
         }
         throw new CommandException(RespError.SYNTAX);
     }

@@ -8,14 +8,15 @@ import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
 import static dev.dunlin.node.command.args.Flag.SKIP_AUDIT;
 import static dev.dunlin.node.command.args.Flag.STALE;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.formats.codec.Glob;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.access.AccessControl;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.docs.HelpText;
 import dev.dunlin.node.command.services.NodeServices;
-import dev.dunlin.node.command.support.TextGlob;
 import dev.dunlin.node.command.support.WorkLimit;
 import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.config.ConfigRewrite;
@@ -92,9 +93,9 @@ public final class ConfigCommands {
                 }
                 continue;
             }
-            var glob = new TextGlob(pattern);
+            var glob = new Glob(args.copy(i), true);
             for (Map.Entry<String, Setting<?>> name : settings.names()) {
-                if (glob.matches(name.getKey())) {
+                if (glob.matches(name.getKey().getBytes(ISO_8859_1))) {
                     found.putIfAbsent(name.getKey(), name.getValue());
                 }
             }

@@ -4,8 +4,6 @@ package dev.dunlin.backup.load.model;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.formats.codec.Glob;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
 
 /// A pattern for keys, as in SCAN MATCH.
 ///
@@ -18,12 +16,6 @@ public final class KeyPattern {
     }
 
     public synchronized boolean matches(byte[] key) {
-        ByteBuf copy = PooledByteBufAllocator.DEFAULT.directBuffer(Math.max(1, key.length));
-        try {
-            return glob.matchesAll()
-                    || glob.matches(copy.writeBytes(key).memoryAddress(), key.length);
-        } finally {
-            copy.release();
-        }
+        return glob.matchesAll() || glob.matches(key);
     }
 }
