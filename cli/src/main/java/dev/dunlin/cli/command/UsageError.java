@@ -1,13 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
-import dev.dunlin.cli.output.Suggestions;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -25,12 +21,12 @@ final class UsageError {
         if (option.isPresent()) {
             // Named first, because a missing option may only be one with a typing mistake.
             what = "unknown option " + option.get();
-            meant = Suggestions.of(option.get(), command.optionsMap().keySet());
+            meant = new UnmatchedArgumentException(line, List.of(option.get())).getSuggestions();
         } else if (command.parent() == null
                 && mistake instanceof UnmatchedArgumentException unmatched) {
             String word = unmatched.getUnmatched().getFirst();
             what = (word.startsWith("-") ? "unknown option " : "unknown command ") + word;
-            meant = Suggestions.of(word, visible(line));
+            meant = unmatched.getSuggestions();
         }
         return "error: "
                 + what
@@ -47,12 +43,5 @@ final class UsageError {
                 .map(word -> word.split("=", 2)[0])
                 .filter(word -> !command.optionsMap().containsKey(word))
                 .findFirst();
-    }
-
-    private static Collection<String> visible(CommandLine line) {
-        return line.getSubcommands().entrySet().stream()
-                .filter(entry -> !entry.getValue().getCommandSpec().usageMessage().hidden())
-                .map(Map.Entry::getKey)
-                .toList();
     }
 }

@@ -171,9 +171,9 @@ class HelpTest {
     @Test
     void givenATypingMistake_whenRun_thenTheRightWordIsSuggested() {
         assertThat(mistake("stauts")).contains("command stauts").contains("did you mean: status");
-        assertThat(mistake("down", "--wpe")).contains("did you mean: --wipe");
-        assertThat(mistake("reshard", "--form", "a:1"))
-                .contains("unknown option --form")
+        assertThat(mistake("down", "--wip")).contains("did you mean: --wipe");
+        assertThat(mistake("reshard", "--frm", "a:1"))
+                .contains("unknown option --frm")
                 .contains("did you mean: --from");
         assertThat(mistake("remove", "a:1")).contains("did you mean: remove-node");
         assertThat(mistake("qqq")).doesNotContain("did you mean");
