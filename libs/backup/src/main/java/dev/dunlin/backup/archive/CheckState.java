@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.archive;
 
+import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.OptionalLong;
 /// @param damage in the order of the log
 /// @param passBeganMs the Unix time at which the last pass over all data began; 0 before the first
 /// @param nextSegment where that pass continues; [#IDLE] when it has ended
+@JsonPropertyOrder({"passBeganMs", "nextSegment", "damage"})
 record CheckState(List<Damage> damage, long passBeganMs, long nextSegment) {
     static final long IDLE = -1;
     static final CheckState NONE = new CheckState(List.of(), 0, IDLE);

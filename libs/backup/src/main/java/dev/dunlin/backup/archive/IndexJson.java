@@ -1,156 +1,63 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.archive;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.cfg.EnumFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.Objects;
 
-/// The stored form of an [ArchiveIndex]. Fields may be added; any other change needs a new `format`.
-///
-/// An older index has no `checks`. The next checks then find the damage again.
+/// The stored form of an [ArchiveIndex]: the components of its records, by their names. A new one needs a default here, as `checks` has,
+/// because stored indexes lack it. Any other change needs a new `format`.
 ///
 /// Pure.
 final class IndexJson {
     private static final int FORMAT = 1;
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON =
+            JsonMapper.builder()
+                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                    .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
+                    .defaultSetterInfo(JsonSetter.Value.construct(Nulls.FAIL, Nulls.FAIL))
+                    .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
+                    .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
+                    .enable(EnumFeature.WRITE_ENUMS_TO_LOWERCASE)
+                    .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+                    .build();
 
     private IndexJson() {}
 
     static byte[] encode(ArchiveIndex index) throws IOException {
-        ObjectNode root =
-                JSON.createObjectNode()
-                        .put("format", FORMAT)
-                        .put("sequence", index.sequence())
-                        .put("previousSum", index.previousSum())
-                        .put("untilMs", index.untilMs())
-                        .put("cursor", index.cursor());
-        putAll(root, "bases", index.bases(), IndexJson::putBase);
-        putAll(
-                root,
-                "retired",
-                index.retired(),
-                (node, retired) -> {
-                    putBase(node.putObject("base"), retired.base());
-                    node.put("sinceMs", retired.sinceMs());
-                });
-        putAll(
-                root,
-                "gaps",
-                index.gaps(),
-                (node, gap) -> node.put("fromMs", gap.fromMs()).put("untilMs", gap.untilMs()));
-        CheckState checks = index.checks();
-        if (!checks.equals(CheckState.NONE)) {
-            ObjectNode node = root.putObject("checks");
-            node.put("passBeganMs", checks.passBeganMs()).put("nextSegment", checks.nextSegment());
-            putAll(node, "damage", checks.damage(), IndexJson::putDamage);
+        ObjectNode root = JSON.createObjectNode().put("format", FORMAT);
+        root.setAll(JSON.<ObjectNode>valueToTree(index));
+        if (index.checks().equals(CheckState.NONE)) {
+            root.remove("checks");
         }
         return JSON.writeValueAsBytes(root);
     }
 
-    private static <T> void putAll(
-            ObjectNode parent, String name, List<T> items, BiConsumer<ObjectNode, T> encoder) {
-        var array = parent.putArray(name);
-        items.forEach(item -> encoder.accept(array.addObject(), item));
-    }
-
-    private static void putBase(ObjectNode node, ArchiveIndex.Base base) {
-        node.put("name", base.name())
-                .put("fromMs", base.fromMs())
-                .put("firstSegment", base.firstSegment())
-                .put("lastSegment", base.lastSegment());
-        new TreeMap<>(base.offsets()).forEach(node.putObject("offsets")::put);
-    }
-
-    private static void putDamage(ObjectNode node, Damage damage) {
-        node.put("kind", damage.kind() == Damage.Kind.MISSING ? "missing" : "corrupt")
-                .put("base", damage.base())
-                .put("first", damage.first())
-                .put("last", damage.last())
-                .put("foundMs", damage.foundMs());
-    }
-
-    /// @throws IllegalArgumentException if a field is missing or has another type
+    /// @throws IllegalArgumentException if a field is missing or invalid
     static ArchiveIndex decode(byte[] bytes) throws IOException {
-        JsonNode root = JSON.readTree(bytes);
-        if (number(root, "format") != FORMAT) {
+        JsonNode tree = JSON.readTree(bytes);
+        if (!(tree instanceof ObjectNode root) || !root.path("format").isIntegralNumber()) {
+            throw new IllegalArgumentException("its index has no valid format");
+        }
+        if (root.path("format").asLong() != FORMAT) {
             throw new Segment.UnknownFormatException();
         }
-        return new ArchiveIndex(
-                number(root, "sequence"),
-                number(root, "previousSum"),
-                number(root, "untilMs"),
-                text(root, "cursor"),
-                list(root, "bases", IndexJson::base),
-                list(
-                        root,
-                        "retired",
-                        node ->
-                                new ArchiveIndex.Retired(
-                                        base(node.path("base")), number(node, "sinceMs"))),
-                list(
-                        root,
-                        "gaps",
-                        node ->
-                                new ArchiveIndex.Interval(
-                                        number(node, "fromMs"), number(node, "untilMs"))),
-                root.has("checks") ? checks(root.path("checks")) : CheckState.NONE);
-    }
-
-    private static ArchiveIndex.Base base(JsonNode node) {
-        JsonNode stored = field(node, "offsets", JsonNode::isObject);
-        Map<String, Long> offsets = new TreeMap<>();
-        stored.fieldNames().forEachRemaining(feed -> offsets.put(feed, number(stored, feed)));
-        return new ArchiveIndex.Base(
-                text(node, "name"),
-                number(node, "fromMs"),
-                number(node, "firstSegment"),
-                number(node, "lastSegment"),
-                offsets);
-    }
-
-    private static CheckState checks(JsonNode node) {
-        return new CheckState(
-                list(node, "damage", IndexJson::damage),
-                number(node, "passBeganMs"),
-                number(node, "nextSegment"));
-    }
-
-    private static Damage damage(JsonNode node) {
-        return new Damage(
-                text(node, "kind").equals("missing") ? Damage.Kind.MISSING : Damage.Kind.CORRUPT,
-                text(node, "base"),
-                number(node, "first"),
-                number(node, "last"),
-                number(node, "foundMs"));
-    }
-
-    private static <T> List<T> list(JsonNode parent, String name, Function<JsonNode, T> decoder) {
-        List<T> items = new ArrayList<>();
-        field(parent, name, JsonNode::isArray).forEach(node -> items.add(decoder.apply(node)));
-        return List.copyOf(items);
-    }
-
-    private static long number(JsonNode parent, String name) {
-        return field(parent, name, JsonNode::isIntegralNumber).asLong();
-    }
-
-    private static String text(JsonNode parent, String name) {
-        return field(parent, name, JsonNode::isTextual).asText();
-    }
-
-    private static JsonNode field(JsonNode parent, String name, Predicate<JsonNode> type) {
-        JsonNode value = parent.path(name);
-        if (!type.test(value)) {
-            throw new IllegalArgumentException("its index has no valid " + name);
+        root.putIfAbsent("checks", JSON.valueToTree(CheckState.NONE));
+        try {
+            return JSON.treeToValue(root, ArchiveIndex.class);
+        } catch (JsonMappingException e) {
+            String field = e.getPath().isEmpty() ? null : e.getPath().getFirst().getFieldName();
+            throw new IllegalArgumentException("its index has no valid " + Objects.toString(field, "content"), e);
         }
-        return value;
     }
 }

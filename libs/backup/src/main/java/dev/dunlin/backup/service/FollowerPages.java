@@ -1,15 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.service;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.dunlin.backup.run.FollowerState;
 import dev.dunlin.base.http.HttpPages;
 import dev.dunlin.base.service.Problem;
 import dev.dunlin.base.service.ServiceReport;
+import io.prometheus.metrics.core.metrics.Counter;
+import io.prometheus.metrics.core.metrics.Gauge;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.Labels;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -19,6 +23,8 @@ import java.util.stream.Stream;
 record FollowerPages(
         ServiceReport.Service service, Supplier<FollowerState> health, List<Reporter> reporters)
         implements HttpPages.Source {
+    private static final String PREFIX = "dunlin_follower_";
+
     @Override
     public Optional<String> whyNotLive() {
         return health.get().live() && reporters.stream().allMatch(Reporter::isRunning)
@@ -32,61 +38,51 @@ record FollowerPages(
     }
 
     @Override
-    public byte[] metrics() {
+    public byte[] metrics() throws IOException {
         FollowerState now = health.get();
-        var page = new StringBuilder();
-        family(page, "ready", "Whether /ready answers with 200.").accept("", now.isReady() ? 1 : 0);
-        var states = family(page, "state", "1 for the state of the follower.");
+        var page = new PrometheusRegistry();
+        gauge(page, "ready", "Whether /ready answers with 200.").set(now.isReady() ? 1 : 0);
+        Gauge states = gauge(page, "state", "1 for the state of the follower.", "state");
         Stream.of(ServiceReport.State.values())
                 .filter(ServiceReport.State::isRunning)
-                .forEach(state ->
-                        states.accept(label("state", state.word()), state == now.state() ? 1 : 0));
-        var problems = family(page, "problems", "Lasting problems.");
-        for (Problem.Kind kind : Problem.Kind.values()) {
-            problems.accept(
-                    label("kind", kind.word()),
-                    now.problems().stream().filter(each -> each.kind() == kind).count());
-        }
-        family(page, "errors_total", "Failed attempts, including those that have passed.")
-                .accept("", now.errors());
-        family(page, "position_timestamp_seconds", "Up to when this process has copied all writes.")
-                .accept("", now.untilMs() / 1000);
-        var delivered =
-                family(page, "report_delivered", "Whether a node has taken the last report.");
-        reporters.forEach(
-                each -> delivered.accept(label("side", each.name()), each.isDelivered() ? 1 : 0));
-        var expiry =
-                family(
-                        page,
-                        "certificate_expiry_timestamp_seconds",
-                        "When the client certificate in use expires.");
+                .forEach(state -> states.labelValues(state.word()).set(state == now.state() ? 1 : 0));
+        Gauge problems = gauge(page, "problems", "Lasting problems.", "kind");
+        Stream.of(Problem.Kind.values()).forEach(kind -> problems.initLabelValues(kind.word()));
+        now.problems().forEach(each -> problems.labelValues(each.kind().word()).inc());
+        Counter.builder()
+                .name(PREFIX + "errors_total")
+                .help("Failed attempts, including those that have passed.")
+                .constLabels(follower())
+                .withoutExemplars()
+                .register(page)
+                .inc(now.errors());
+        long untilSeconds = now.untilMs() / 1000;
+        gauge(page, "position_timestamp_seconds", "Up to when this process has copied all writes.")
+                .set((double) untilSeconds);
+        Gauge delivered = gauge(page, "report_delivered", "Whether a node has taken the last report.", "side");
+        Gauge expiry =
+                gauge(page, "certificate_expiry_timestamp_seconds", "When the client certificate in use expires.", "side");
         for (Reporter each : reporters) {
+            delivered.labelValues(each.name()).set(each.isDelivered() ? 1 : 0);
             each.certificateExpiry()
-                    .ifPresent(time ->
-                            expiry.accept(label("side", each.name()), time.getEpochSecond()));
+                    .ifPresent(time -> expiry.labelValues(each.name()).set((double) time.getEpochSecond()));
         }
-        return page.toString().getBytes(UTF_8);
+        var text = new ByteArrayOutputStream();
+        PrometheusTextFormatWriter.create().write(text, page.scrape());
+        return text.toByteArray();
     }
 
-    /// Begins a metric. {@return what adds a series, from its further label and its value}
-    private ObjLongConsumer<String> family(StringBuilder page, String suffix, String help) {
-        String name = "dunlin_follower_" + suffix;
-        page.append("# HELP " + name + " " + help + "\n");
-        page.append("# TYPE " + name + (name.endsWith("_total") ? " counter\n" : " gauge\n"));
-        return (label, value) ->
-                page.append(
-                        name
-                                + "{follower=\""
-                                + service.word()
-                                + "\""
-                                + label
-                                + "} "
-                                + value
-                                + "\n");
+    private Gauge gauge(PrometheusRegistry page, String name, String help, String... labels) {
+        return Gauge.builder()
+                .name(PREFIX + name)
+                .help(help)
+                .constLabels(follower())
+                .labelNames(labels)
+                .withoutExemplars()
+                .register(page);
     }
 
-    /// All values are constants, so none needs escaping.
-    private static String label(String name, String value) {
-        return "," + name + "=\"" + value + "\"";
+    private Labels follower() {
+        return Labels.of("follower", service.word());
     }
 }
