@@ -40,6 +40,10 @@ import org.slf4j.LoggerFactory;
 ///
 /// It has its own thread, so it answers even when the node's loop is stuck. Its connections do not count as clients of the node.
 ///
+/// The JDK's server, which the other programs use, cannot replace it. At its limit of connections, it refuses new ones instead of closing
+/// the oldest, so idle connections could fail a probe and have a healthy node restarted. Its limits also belong to the whole process, which
+/// may be an application's test.
+///
 /// Thread: opened and closed by the node's owner; pages are called on the server's own thread.
 public final class HttpPort implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpPort.class);
