@@ -49,7 +49,6 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.23.1</jackson.version>
     <kubernetes-client.version>8.0.0</kubernetes-client.version>
-    <jctools.version>4.0.7</jctools.version>
     <jedis.version>8.0.2</jedis.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -215,11 +214,6 @@
         <groupId>com.google.re2j</groupId>
         <artifactId>re2j</artifactId>
         <version>${re2j.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.jctools</groupId>
-        <artifactId>jctools-core</artifactId>
-        <version>${jctools.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

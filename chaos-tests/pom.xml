@@ -29,7 +29,6 @@
     <dependency>
       <groupId>io.lettuce</groupId>
       <artifactId>lettuce-core</artifactId>
-      <version>7.9.0.RELEASE</version>
     </dependency>
     <!-- Only for the order of the build: the node is tested from outside, through its launcher, and no class of it is seen. -->
     <dependency>
