@@ -7,6 +7,7 @@ import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.advice.AdvisedCommand;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.secrets.NodeLogin;
+import dev.dunlin.base.text.Phrase;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ClientCredentials;
 import dev.dunlin.cli.base.ClusterLabel;
@@ -39,7 +40,6 @@ import dev.dunlin.controlplane.v1.Node;
 import dev.dunlin.controlplane.v1.RetryWorkflowRequest;
 import dev.dunlin.controlplane.v1.Workflow;
 import dev.dunlin.controlplane.v1.WorkflowState;
-import dev.dunlin.controlplane.workflow.plan.DurabilityChoice;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -369,7 +369,7 @@ final class UpCommand implements Callable<Integer> {
                         .build();
         var dryRun = request.toBuilder().setOptions(ChangeOptions.planOnly()).build();
         connection.call(c -> c.cluster().create(dryRun)).getPlan().getWarningsList().stream()
-                .filter(warning -> warning.startsWith(DurabilityChoice.IS_ASYNC))
+                .filter(Phrase.IS_ASYNC::isIn)
                 .forEach(session::note);
         return connection.call(c -> c.cluster().create(request)).getWorkflow();
     }
@@ -457,7 +457,7 @@ final class UpCommand implements Callable<Integer> {
         return status.getFindingsList().stream()
                 .anyMatch(finding ->
                         finding.getId().equals("SHARD_STOPPED")
-                                && finding.getRemedy().contains("recover"));
+                                && finding.getRemedyArgumentsList().contains("recover"));
     }
 
     /// The nodes of an existing cluster serve while they warm up. No workflow has waited for them.

@@ -9,6 +9,7 @@ import dev.dunlin.backup.load.live.Survey;
 import dev.dunlin.backup.load.replay.Input;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.Servers;
+import dev.dunlin.base.text.Phrase;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread: the command's.
 public final class ImportCheck {
     /// CONFIG GET shows directives that are at their default too, and those are in no file.
-    private static final String UNKNOWN = ": Bad directive or wrong number of arguments";
+    private static final String UNKNOWN = ": " + Phrase.BAD_DIRECTIVE;
 
     private final List<String> program;
     private final Path workingDirectory;

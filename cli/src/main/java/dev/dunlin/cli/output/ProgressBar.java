@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.output;
 
+import dev.dunlin.base.text.Phrase;
 import dev.dunlin.cli.base.Terminal;
 import dev.dunlin.controlplane.v1.Progress;
 import dev.dunlin.controlplane.v1.Workflow;
@@ -60,7 +61,7 @@ public final class ProgressBar {
         // Short waits are normal; only a failure that is being retried, or a warm-up, is worth a
         // line in a log.
         String stall = progress.getStallReason();
-        if ((stall.contains("(try ") && !stall.equals(lastStall))
+        if ((Phrase.RETRY.isIn(stall) && !stall.equals(lastStall))
                 || (isWarmUp(stall) && !isWarmUp(lastStall))) {
             terminal.err().println("      waiting: " + stall);
             printedNs = clockNs.getAsLong();
@@ -72,7 +73,7 @@ public final class ProgressBar {
     }
 
     private static boolean isWarmUp(String stall) {
-        return stall.contains(" warming up");
+        return Phrase.WARMING_UP.isIn(stall);
     }
 
     private static String share(Progress progress) {

@@ -36,9 +36,6 @@ import org.jspecify.annotations.Nullable;
 /// Ownership is decided as the nodes decide it: the claim with the greater config epoch wins. What
 /// a node says about itself counts for its role and its open slots.
 public final class ClusterReader {
-    static final String DECLARED_LOST = "the cluster was recovered without this node";
-    static final String REPLACED = "another node has this address now";
-
     private final NodeClient client;
     private final Round round;
     private final Asking asking;
@@ -80,7 +77,7 @@ public final class ClusterReader {
             throw questions.failure(rules.answers());
         }
         if (found.standing() == Candidate.Standing.DECLARED_LOST) {
-            throw new NodeException(found.address(), Reason.UNREACHABLE, DECLARED_LOST);
+            throw NodeException.declaredLost(found.address());
         }
         return questions.snapshotFrom(found.view());
     }
@@ -280,7 +277,7 @@ public final class ClusterReader {
     /// about the cluster. Then the member that we expected there counts as unreachable.
     private Report report(HostPort address, Set<NodeId> expected) throws NodeException {
         if (unasked.containsAll(expected)) {
-            return new Report.Silent(new NodeException(address, Reason.UNREACHABLE, DECLARED_LOST));
+            return new Report.Silent(NodeException.declaredLost(address));
         }
         var view = new ArrayList<ClusterNode>();
         for (ClusterNode node : client.clusterNodes(address)) {
@@ -291,13 +288,13 @@ public final class ClusterReader {
                 view.stream()
                         .anyMatch(node -> node.flags().isMyself() && !expected.contains(node.id()));
         if (another && view.size() == 1) {
-            return new Report.Silent(new NodeException(address, Reason.UNREACHABLE, REPLACED));
+            return new Report.Silent(NodeException.replaced(address));
         }
         Map<String, String> info = client.info(address);
         long receivedMs = asking.unixMs();
         Map<String, String> clusterInfo = client.clusterInfo(address);
         if (ServerView.isDeclaredLost(clusterInfo)) {
-            return new Report.Silent(new NodeException(address, Reason.UNREACHABLE, DECLARED_LOST));
+            return new Report.Silent(NodeException.declaredLost(address));
         }
         List<String> unreadable = UnreadableFields.of(info);
         return new Report.Answered(

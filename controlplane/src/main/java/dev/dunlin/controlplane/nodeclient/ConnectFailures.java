@@ -2,11 +2,14 @@
 package dev.dunlin.controlplane.nodeclient;
 
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.controlplane.nodeclient.NodeException.Fact;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
 import io.lettuce.core.RedisCommandTimeoutException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
+import java.net.ConnectException;
 import java.security.cert.CertificateException;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -14,8 +17,6 @@ import javax.net.ssl.SSLException;
 
 /// Tells why a connection to a node did not come about, and which option may help.
 final class ConnectFailures {
-    static final String HUNG = "it accepts connections, but does not answer";
-
     private static final String CAUSE_LOST = "RedisHandshakeHandler not registered";
     private static final int TRIES_MAX = 3;
 
@@ -42,15 +43,19 @@ final class ConnectFailures {
                     node,
                     Reason.UNREACHABLE,
                     "this is not a node: the answer is not in the Redis protocol",
-                    "check the port; a control plane is named with --server, not with --seed");
+                    "check the port; a control plane is named with --server, not with --seed", Set.of());
         }
         if (has(error, RedisCommandTimeoutException.class)) {
-            return new NodeException(node, Reason.UNREACHABLE, HUNG, advice(error, tls));
+            return new NodeException(node, Reason.UNREACHABLE, "it accepts connections, but does not answer", advice(error, tls), Set.of(Fact.HUNG));
+        }
+        // The JDK and Netty throw this class for other failures too, so only the system's text tells them apart.
+        if (has(error, ConnectException.class) && text.contains("Connection refused")) {
+            return new NodeException(node, Reason.UNREACHABLE, text, Fact.CONNECTION_REFUSED);
         }
         var replied = NodeException.replied(node, text);
         return replied.reason() == Reason.DENIED
                 ? replied
-                : new NodeException(node, Reason.UNREACHABLE, text, advice(error, tls));
+                : new NodeException(node, Reason.UNREACHABLE, text, advice(error, tls), NodeException.factsOf(text));
     }
 
     private static String advice(Throwable error, boolean tls) {

@@ -5,10 +5,16 @@ import static dev.dunlin.base.advice.Advice.commandName;
 
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.secrets.NodeLogin;
+import dev.dunlin.base.text.Phrase;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// A node did not do what it was asked. Either it was not reached, or it answered with an error.
 ///
@@ -73,39 +79,63 @@ public final class NodeException extends Exception {
         }
     }
 
-    /// How a Dunlin target says that its replicas do not have the keys.
-    private static final Pattern REPLICAS = Pattern.compile("(?i)\\breplicas?\\b.* target");
+    /// What else is known about a failure. It is read from the node's reply once, because the message also has names of hosts and keys,
+    /// which may contain any words.
+    public enum Fact {
+        /// The node accepted a connection, but did not answer its first command.
+        HUNG,
+        /// Nothing listens at the address.
+        CONNECTION_REFUSED,
+        /// The cluster was recovered without the node.
+        DECLARED_LOST,
+        /// Another node has the address now.
+        REPLACED,
+        BUSY_SCRIPT,
+        BUSY_FUNCTION,
+        WRONG_PASSWORD,
+        NO_PASSWORD_SET,
+        NO_PERMISSION,
+        /// A replica without data refuses a forced failover.
+        NO_DATA_SET,
+        /// The source of a migration could not connect to its target.
+        TARGET_NOT_REACHED,
+        /// The message ends with the name of a key.
+        NAMES_KEY
+    }
 
-    /// Failures of an atomic slot migration that every attempt would meet: the target is another
-    /// server or denies the commands, a slot is open, or clients write faster than the keys are
-    /// copied.
-    private static final Pattern PERMANENT =
-            Pattern.compile(
-                    "SYNCSLOTS|syntax error|of its own kind|AUTH|NOPERM|manually"
-                            + "|Too many keys|Timed out (before|while)");
+    /// Failures of an atomic slot migration that every attempt would meet, in the words of Redis and Valkey: the target is another
+    /// server or denies the commands, or a slot is open.
+    private static final Pattern PERMANENT = Pattern.compile("SYNCSLOTS|syntax error|AUTH|NOPERM|manually");
 
-    private static final Pattern BUSY =
-            Pattern.compile("BUSY .* only call ((?:SCRIPT|FUNCTION) KILL)");
+    /// The same in Dunlin's words: the source is another server, or clients write faster than the keys are copied.
+    private static final List<Phrase> PERMANENT_PHRASES =
+            List.of(Phrase.ONLY_FROM_OWN_KIND, Phrase.TOO_MANY_CHANGES, Phrase.TIMED_OUT_BEFORE_END, Phrase.TIMED_OUT_AT_LONG_VALUES);
 
-    /// How the name of a key begins at the end of a text.
-    private static final String KEY = " (key '";
-
-    private static final String VALUE_TOO_LONG = "A value is too long to be sent";
     private static final int KEY_BYTES_SHOWN = 128;
 
     private final HostPort node;
     private final Reason reason;
     private final String advice;
+    private final Set<Fact> facts;
 
-    public NodeException(HostPort node, Reason reason, String text) {
-        this(node, reason, text, "");
+    public NodeException(HostPort node, Reason reason, String text, Fact... facts) {
+        this(node, reason, text, "", Set.of(facts));
     }
 
-    NodeException(HostPort node, Reason reason, String text, String advice) {
+    NodeException(HostPort node, Reason reason, String text, String advice, Set<Fact> facts) {
         super(node + ": " + text);
         this.node = node;
         this.reason = reason;
         this.advice = advice;
+        this.facts = facts;
+    }
+
+    static NodeException declaredLost(HostPort node) {
+        return new NodeException(node, Reason.UNREACHABLE, "the cluster was recovered without this node", Fact.DECLARED_LOST);
+    }
+
+    public static NodeException replaced(HostPort node) {
+        return new NodeException(node, Reason.UNREACHABLE, "another node has this address now", Fact.REPLACED);
     }
 
     /// {@return whether the cause of `e` is only that an observer has stopped waiting}
@@ -120,7 +150,7 @@ public final class NodeException extends Exception {
         String safe = quoted < 0 ? text : text.substring(0, quoted);
         Reason reason = reasonOf(withoutKey(safe));
         return new NodeException(
-                node, reason, safe, reason == Reason.DENIED ? adviceWhenDenied(safe) : "");
+                node, reason, safe, reason == Reason.DENIED ? adviceWhenDenied(safe) : "", factsOf(safe));
     }
 
     /// {@return the exception for a failed atomic slot migration}
@@ -129,35 +159,59 @@ public final class NodeException extends Exception {
     public static NodeException migrationFailed(HostPort target, String text) {
         Reason reason;
         String cause = withoutKey(text);
-        if (cause.contains(VALUE_TOO_LONG)) {
+        if (Phrase.VALUE_TOO_LONG.isIn(cause)) {
             reason = Reason.KEY_REFUSED;
         } else if (cause.contains("OOM")) {
             reason = Reason.NO_ROOM;
-        } else if (REPLICAS.matcher(cause).find()) {
+        } else if (Phrase.SLOW_TARGET_REPLICAS.isIn(cause) || Phrase.FAILED_TARGET_REPLICA.isIn(cause)) {
             reason = Reason.REPLICA_NOT_IN_SYNC;
+        } else if (PERMANENT.matcher(cause).find() || PERMANENT_PHRASES.stream().anyMatch(phrase -> phrase.isIn(cause))) {
+            reason = Reason.OTHER;
         } else {
-            reason = PERMANENT.matcher(cause).find() ? Reason.OTHER : Reason.MIGRATION_INTERRUPTED;
+            reason = Reason.MIGRATION_INTERRUPTED;
         }
-        return new NodeException(target, reason, text);
+        return new NodeException(target, reason, text, "", factsOf(text));
+    }
+
+    static Set<Fact> factsOf(String reply) {
+        String text = withoutKey(reply);
+        return Stream.of(Fact.values())
+                .filter(fact -> switch (fact) {
+                    case HUNG, CONNECTION_REFUSED, DECLARED_LOST, REPLACED -> false;
+                    case BUSY_SCRIPT -> text.contains("only call SCRIPT KILL");
+                    case BUSY_FUNCTION -> text.contains("only call FUNCTION KILL");
+                    // The second is how Redis 5 says it.
+                    case WRONG_PASSWORD -> text.contains("WRONGPASS") || text.contains("ERR invalid password");
+                    case NO_PASSWORD_SET -> NodeLogin.isNotNeeded(text);
+                    case NO_PERMISSION -> text.contains("NOPERM");
+                    case NO_DATA_SET -> Phrase.NO_DATA_SET.isIn(text);
+                    case TARGET_NOT_REACHED -> text.contains("connecting");
+                    case NAMES_KEY -> Phrase.KEY.isIn(reply);
+                })
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /// The name of a key may contain any of the words that decide the reason.
     private static String withoutKey(String text) {
-        int key = text.indexOf(KEY);
+        int key = text.indexOf(Phrase.KEY.toString());
         return key < 0 ? text : text.substring(0, key);
     }
 
     /// {@return whether a transfer broke off at the key that the text names} A server closes the connection if a request is too long.
     public boolean suspectsKey() {
         return (reason == Reason.IO_ERROR || reason == Reason.MIGRATION_INTERRUPTED)
-                && text().contains(KEY)
-                && !withoutKey(text()).contains("connecting");
+                && shows(Fact.NAMES_KEY) && !shows(Fact.TARGET_NOT_REACHED);
     }
 
     /// {@return the same failure with a longer text, and with this advice unless it has its own}
     NodeException adding(String more, String otherwise) {
         return new NodeException(
-                node, reason, text().substring((node + ": ").length()) + more, adviceOr(otherwise));
+                node, reason, text().substring((node + ": ").length()) + more, adviceOr(otherwise), facts);
+    }
+
+    /// {@return the same failure, for a caller that knows more about its reason}
+    public NodeException as(Reason other) {
+        return new NodeException(node, other, text().substring((node + ": ").length()), advice, facts);
     }
 
     /// {@return the same failure, with the name of the key that was sent}
@@ -168,8 +222,9 @@ public final class NodeException extends Exception {
         return new NodeException(
                 node,
                 reason,
-                withoutKey(text()).substring((node + ": ").length()) + KEY + name + "')",
-                advice);
+                withoutKey(text()).substring((node + ": ").length()) + Phrase.KEY + name + "')",
+                advice,
+                Stream.concat(facts.stream(), Stream.of(Fact.NAMES_KEY)).collect(Collectors.toUnmodifiableSet()));
     }
 
     private static String adviceWhenDenied(String text) {
@@ -207,14 +262,15 @@ public final class NodeException extends Exception {
         };
     }
 
+    /// The literal sentences are those of Redis and Valkey, which a Dunlin node repeats.
     private static Reason reasonOfSentence(String text) {
-        if (text.contains(VALUE_TOO_LONG)) {
+        if (Phrase.VALUE_TOO_LONG.isIn(text)) {
             return Reason.KEY_REFUSED;
         }
         if (text.contains("Please use SETSLOT only with masters")
                 || text.contains("Target node is not a master")
                 || text.contains("I can only replicate a master")
-                || text.contains("Send the command to its primary")
+                || Phrase.SEND_TO_PRIMARY.isIn(text)
                 || text.contains("can only be used on primary nodes")) {
             return Reason.NOT_PRIMARY;
         }
@@ -232,9 +288,9 @@ public final class NodeException extends Exception {
         if (text.contains("Slot export in progress")
                 || text.contains("Slot import in progress")
                 || text.contains("I am already migrating slot")
-                || text.contains("This replica is not in the in-sync set")
-                || text.endsWith(", try again")
-                || text.endsWith(", then try again")) {
+                || Phrase.NOT_IN_SYNC_SET.isIn(text)
+                || Phrase.TRY_AGAIN.ends(text)
+                || Phrase.THEN_TRY_AGAIN.ends(text)) {
             return Reason.TRY_AGAIN;
         }
         if (text.contains("while I still hold keys")) {
@@ -252,6 +308,10 @@ public final class NodeException extends Exception {
         return reason;
     }
 
+    public boolean shows(Fact fact) {
+        return facts.contains(fact);
+    }
+
     /// {@return whether retrying can help. It can after a wrong password, because a new one reaches
     /// nodes and control plane at different times}
     public boolean isTransient() {
@@ -260,30 +320,32 @@ public final class NodeException extends Exception {
 
     /// {@return the command that ends the script with which the node is busy; empty if that is not the failure}
     public Optional<String> killCommand() {
-        return BUSY.matcher(text()).results().map(found -> found.group(1)).findFirst();
+        if (shows(Fact.BUSY_SCRIPT)) {
+            return Optional.of("SCRIPT KILL");
+        }
+        return shows(Fact.BUSY_FUNCTION) ? Optional.of("FUNCTION KILL") : Optional.empty();
     }
 
     /// {@return whether a connection to the node was open, but no answer came}
     public boolean isHung() {
         return reason == Reason.TIMEOUT
                 || reason == Reason.LATE
-                || text().contains(ConnectFailures.HUNG);
+                || shows(Fact.HUNG);
     }
 
     /// {@return the message, or the same words for every node if the user lacks a right}
     ///
     /// @param right what the command needs, as in an ACL rule without the plus
     public String textOrMissingRight(String right) {
-        return text().contains("NOPERM") ? "the nodes' user lacks +" + right : text();
+        return shows(Fact.NO_PERMISSION) ? "the nodes' user lacks +" + right : text();
     }
 
     boolean isWrongPassword() {
-        // The second is how Redis 5 says it.
-        return text().contains("WRONGPASS") || text().contains("ERR invalid password");
+        return shows(Fact.WRONG_PASSWORD);
     }
 
     boolean wantsNoPassword() {
-        return text().contains("without any password configured");
+        return shows(Fact.NO_PASSWORD_SET);
     }
 
     /// {@return the next step, if the failure points to passwords, rights or certificates; else

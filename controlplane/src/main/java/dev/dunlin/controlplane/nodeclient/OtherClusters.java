@@ -48,10 +48,7 @@ final class OtherClusters {
                 result.put(
                         address,
                         new Report.Silent(
-                                new NodeException(
-                                        address,
-                                        NodeException.Reason.UNREACHABLE,
-                                        ClusterReader.REPLACED)));
+                                NodeException.replaced(address)));
             }
         });
         return result;

@@ -9,6 +9,7 @@ import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.ShardCopy;
+import dev.dunlin.controlplane.nodeclient.NodeException.Fact;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -86,25 +87,25 @@ public record Survivors(ClusterSnapshot snapshot) {
 
     /// {@return whether a member runs, but knows that the cluster was recovered without it}
     public boolean isDeclaredLost(ClusterNode node) {
-        return isSilentBecause(node, ClusterReader.DECLARED_LOST);
+        return isSilentBecause(node, Fact.DECLARED_LOST);
     }
 
     /// {@return whether a node that knows no other has started at a member's address}
     public boolean isReplaced(ClusterNode node) {
-        return isSilentBecause(node, ClusterReader.REPLACED)
+        return isSilentBecause(node, Fact.REPLACED)
                 || snapshot.emptyNodeAt(node).isPresent();
     }
 
-    private boolean isSilentBecause(ClusterNode node, String reason) {
+    private boolean isSilentBecause(ClusterNode node, Fact fact) {
         return snapshot.silence(node.address())
-                .filter(failure -> failure.text().contains(reason))
+                .filter(failure -> failure.shows(fact))
                 .isPresent();
     }
 
     /// {@return whether a silent member may still run, behind a broken network} Only a refused connection shows that it does not.
     public boolean mayStillRun(ClusterNode node) {
         return snapshot.silence(node.address()).isPresent()
-                && !isSilentBecause(node, "refused")
+                && !isSilentBecause(node, Fact.CONNECTION_REFUSED)
                 && !isDeclaredLost(node)
                 && !isReplaced(node);
     }

@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,7 @@ class OutageAdviceTest {
     private static final List<String> SLOTS = List.of("0-5460", "5461-10922", "10923-16383");
 
     /// Why each node that is down does not answer.
-    private final Map<Integer, String> down = new HashMap<>();
+    private final Map<Integer, Function<HostPort, NodeException>> down = new HashMap<>();
 
     private boolean noticed = true;
     private int reachesAll = -1;
@@ -48,7 +49,15 @@ class OutageAdviceTest {
     private List<Integer> keepers = List.of(1, 2, 3);
 
     private void lose(int... nodes) {
-        IntStream.of(nodes).forEach(node -> down.put(node, "connection refused"));
+        IntStream.of(nodes).forEach(node -> down.put(node, OutageAdviceTest::refused));
+    }
+
+    private static NodeException refused(HostPort node) {
+        return new NodeException(node, NodeException.Reason.UNREACHABLE, "connection refused", NodeException.Fact.CONNECTION_REFUSED);
+    }
+
+    private static NodeException timedOut(HostPort node) {
+        return new NodeException(node, NodeException.Reason.UNREACHABLE, "connection timed out");
     }
 
     private static String id(int node) {
@@ -105,19 +114,14 @@ class OutageAdviceTest {
         var reports = new HashMap<HostPort, Report>();
         for (int node = 1; node <= 6; node++) {
             HostPort address = Objects.requireNonNull(HostPort.parse("192.0.2." + node + ":6379"));
-            String reason = down.get(node);
+            var reason = down.get(node);
             reports.put(
                     address,
                     reason == null
                             ? new Report.Answered(
                                     view(node), info(node), Map.of("cluster_state", "ok"))
                             : new Report.Silent(
-                                    reason.startsWith("WRONGPASS")
-                                            ? NodeException.replied(address, reason)
-                                            : new NodeException(
-                                                    address,
-                                                    NodeException.Reason.UNREACHABLE,
-                                                    reason)));
+                                    reason.apply(address)));
         }
         return new ClusterSnapshot(new Topology(view(0)), reports);
     }
@@ -212,7 +216,7 @@ class OutageAdviceTest {
     void givenABlankNodeAtTheAddressOfALostShard_whenChecked_thenItNeedsNoSpare() {
         lossless = true;
         lose(1);
-        down.put(4, "another node has this address now");
+        down.put(4, NodeException::replaced);
 
         assertAdvice(Check.SHARD_LOST, "clusterctl recover --accept-data-loss");
     }
@@ -382,7 +386,7 @@ class OutageAdviceTest {
         lose(4, 5, 6);
         assertAdvice(Check.MAJORITY_LOST, "clusterctl config set cluster-voters=primaries");
 
-        down.put(4, "connection timed out");
+        down.put(4, OutageAdviceTest::timedOut);
         assertAdvice(Check.MAJORITY_LOST, "clusterctl recover");
     }
 
@@ -399,7 +403,7 @@ class OutageAdviceTest {
     @Test
     void givenANodeWithAnotherPassword_whenRecovered_thenTheRefusalNamesThePassword() {
         noticed = false;
-        down.put(1, "WRONGPASS invalid username-password pair");
+        down.put(1, node -> NodeException.replied(node, "WRONGPASS invalid username-password pair"));
 
         assertThat(refusal(Recover.Missing.REFUSE).nextCommand()).contains("--password-file");
     }
@@ -418,7 +422,7 @@ class OutageAdviceTest {
         assertThat(plan(Recover.Missing.EMPTY).warnings())
                 .noneMatch(text -> text.contains("may still serve"));
 
-        down.replaceAll((_, _) -> "connection timed out");
+        down.replaceAll((_, _) -> OutageAdviceTest::timedOut);
 
         assertThat(plan(Recover.Missing.EMPTY).warnings())
                 .anyMatch(text -> text.contains("may still serve"))

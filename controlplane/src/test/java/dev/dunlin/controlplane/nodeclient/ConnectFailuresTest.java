@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ConnectFailuresTest {
@@ -55,5 +56,16 @@ class ConnectFailuresTest {
                                         node, new ConnectException("Connection refused"), false)
                                 .isHung())
                 .isFalse();
+    }
+
+    @Test
+    void givenAHostNamedRefused_whenItDoesNotAnswer_thenThatIsNoRefusedConnection() {
+        var node = new HostPort("refused.example", 1);
+
+        assertThat(
+                        Stream.of("Connection refused", "connection timed out: refused.example")
+                                .map(text -> ConnectFailures.explain(node, new ConnectException(text), false))
+                                .map(failure -> failure.shows(NodeException.Fact.CONNECTION_REFUSED)))
+                .containsExactly(true, false);
     }
 }

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.nodeclient;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -54,5 +56,20 @@ class NodeExceptionTest {
         assertThat(Reason.DENIED.isTransient()).isFalse();
         assertThat(Reason.OTHER.isTransient()).isFalse();
         assertThat(Reason.BUSY_KEY.isTransient()).isFalse();
+    }
+
+    @Test
+    void givenAKeyNamedLikeAnError_whenAFailureNamesIt_thenItDecidesNothing() {
+        String key = "WRONGPASS NOPERM BUSY you can only call SCRIPT KILL";
+        String reply = "ERR A value is too long to be sent";
+
+        for (NodeException failure :
+                List.of(
+                        NodeException.replied(NODE, reply).naming(key.getBytes(UTF_8)),
+                        NodeException.migrationFailed(NODE, reply + " (key '" + key + "')"))) {
+            assertThat(failure.isTransient()).isFalse();
+            assertThat(failure.killCommand()).isEmpty();
+            assertThat(failure.textOrMissingRight("migrate")).isEqualTo(failure.text());
+        }
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.config.Declaration;
+import dev.dunlin.base.text.Phrase;
 import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.workflow.plan.DurabilityChoice;
 import dev.dunlin.controlplane.workflow.plan.Plan;
@@ -93,7 +94,7 @@ class DefaultDurabilityTest {
             assertThat(plan.stepsOf(Step.SetDurability.class)).isEmpty();
             assertThat(plan.warnings())
                     .anyMatch(text ->
-                            text.startsWith(DurabilityChoice.IS_ASYNC) && text.contains(why));
+                            text.startsWith(Phrase.IS_ASYNC.toString()) && text.contains(why));
         }
     }
 

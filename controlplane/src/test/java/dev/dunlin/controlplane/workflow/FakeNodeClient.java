@@ -154,11 +154,11 @@ public final class FakeNodeClient implements NodeClient {
             throw new NodeException(address, Reason.TIMEOUT, "no answer in 5000 ms");
         }
         if (node == null || !node.up || (now && fault == Fault.FAIL_BEFORE)) {
-            throw new NodeException(address, Reason.UNREACHABLE, "Connection refused");
+            throw new NodeException(address, Reason.UNREACHABLE, "Connection refused", NodeException.Fact.CONNECTION_REFUSED);
         }
         if (node.refusals > 0) {
             node.refusals--;
-            throw new NodeException(address, Reason.UNREACHABLE, "Connection refused");
+            throw new NodeException(address, Reason.UNREACHABLE, "Connection refused", NodeException.Fact.CONNECTION_REFUSED);
         }
         T result = command.run(node);
         if (now && fault == Fault.CRASH_AFTER) {

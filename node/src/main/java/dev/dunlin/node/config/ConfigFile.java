@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.config;
 
+import dev.dunlin.base.text.Phrase;
 import dev.dunlin.base.text.PlainText;
 import dev.dunlin.formats.codec.ConfigWords;
 import java.io.IOException;
@@ -22,7 +23,7 @@ public final class ConfigFile {
     public static final int INPUT_BYTES_MAX = 16 << 20;
     private static final int INCLUDE_DEPTH_MAX = 16;
 
-    private static final String BAD_DIRECTIVE = "Bad directive or wrong number of arguments";
+    private static final String BAD_DIRECTIVE = Phrase.BAD_DIRECTIVE.toString();
 
     /// A name also ends at a character that only looks like a space, because a password may follow.
     private static final Pattern NAME = Pattern.compile("[^\\p{Z}\\p{C}\\uFFFD]+");

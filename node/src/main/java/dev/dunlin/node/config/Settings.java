@@ -2,6 +2,7 @@
 package dev.dunlin.node.config;
 
 import dev.dunlin.base.secrets.TlsMaterial;
+import dev.dunlin.base.text.Phrase;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -236,7 +237,7 @@ public final class Settings {
     public void parse(String name, List<String> words) {
         Setting<?> setting = find(name);
         if (setting == null) {
-            throw new IllegalArgumentException("Bad directive or wrong number of arguments");
+            throw new IllegalArgumentException(Phrase.BAD_DIRECTIVE.toString());
         }
         boolean again = !inFile.add(setting);
         parseOnto(setting, words, again);

@@ -6,6 +6,7 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedTransfer;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.StandbyPosition;
+import dev.dunlin.base.text.Phrase;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.model.ClusterView;
@@ -64,7 +65,7 @@ final class IncomingMigrations {
                     "ERR Slot is already being imported on the target by a different migration");
     static final RespError SLOW_REPLICAS =
             RespError.of(
-                    "ERR Replicas of the target node do not keep up, or are not connected to it");
+                    "ERR " + Phrase.SLOW_TARGET_REPLICAS + " do not keep up, or are not connected to it");
     static final RespError TOO_LATE =
             RespError.of("ERR The target node was asked too late to take the slots");
 
@@ -183,7 +184,7 @@ final class IncomingMigrations {
                     RespError.of(
                             "ERR Replica "
                                     + failed.id()
-                                    + " of the target node has failed, and could be elected without the migrated keys."
+                                    + Phrase.FAILED_TARGET_REPLICA + ", and could be elected without the migrated keys."
                                     + " Start it, or remove it with clusterctl remove-node or CLUSTER FORGET"));
         }
     }

@@ -2,6 +2,7 @@
 package dev.dunlin.node.migration;
 
 import dev.dunlin.base.Invariant;
+import dev.dunlin.base.text.Phrase;
 import org.jspecify.annotations.Nullable;
 
 /// Decides what a primary does next to migrate slots to another primary (CLUSTER MIGRATESLOTS).
@@ -363,9 +364,9 @@ final class MigrationSourceRules {
                 fail("Target node did not take the slots in time");
             }
         } else if (state == State.HOLDING && steadyMs - heldSinceMs > REST_MS_MAX) {
-            fail("Timed out before streaming completed");
+            fail(Phrase.TIMED_OUT_BEFORE_END + " streaming completed");
         } else if (frozen && steadyMs - frozenSinceMs > FROZEN_MS_MAX) {
-            fail("Timed out while sending long values that keep changing");
+            fail(Phrase.TIMED_OUT_AT_LONG_VALUES + " sending long values that keep changing");
         } else if (asked && steadyMs - askedMs > silenceMsMax) {
             fail("Timed out after too long with no interaction");
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
+import dev.dunlin.base.text.Phrase;
 import dev.dunlin.formats.replication.RequestLimit;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.KeyName;
@@ -177,7 +178,7 @@ final class OutgoingKeys {
             case OUTDATED -> {
                 if (ref != CommandContext.MISSING) {
                     fail(
-                            "The value has changed while it was sent, try again"
+                            "The value has changed while it was sent" + Phrase.TRY_AGAIN
                                     + TargetLimit.naming(key.name()));
                 }
                 awaited = SliceStep.ABORT;

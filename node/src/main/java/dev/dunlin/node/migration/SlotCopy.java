@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.text.Phrase;
 import dev.dunlin.formats.replication.RequestLimit;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.KeyName;
@@ -158,7 +159,7 @@ final class SlotCopy {
         } else if (read != null) {
             read.changed();
         } else if (!due.contains(key) && !changed.add(key)) {
-            rules.fail("Too many keys have changed during the migration");
+            rules.fail(Phrase.TOO_MANY_CHANGES + " have changed during the migration");
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
+import dev.dunlin.base.text.Phrase;
 import dev.dunlin.formats.replication.RequestLimit;
 import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.resp.RespError;
@@ -21,13 +22,13 @@ record TargetLimit(RequestLimit request) {
 
     /// {@return why a key cannot migrate that this limit does not allow, or that no buffer can take}
     String refusal(KeyName key) {
-        return "A value is too long to be sent; split it or delete it"
+        return Phrase.VALUE_TOO_LONG + "; split it or delete it"
                 + (takesSlices() ? ", or " + request.advice() : "")
                 + naming(key);
     }
 
     /// {@return the end of a message about a key} The control plane looks for it.
     static String naming(KeyName key) {
-        return " (key '" + RespError.quoted(key.name(), KEY_BYTES_SHOWN) + "')";
+        return Phrase.KEY + RespError.quoted(key.name(), KEY_BYTES_SHOWN) + "')";
     }
 }

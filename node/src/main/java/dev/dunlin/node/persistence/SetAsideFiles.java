@@ -3,6 +3,7 @@ package dev.dunlin.node.persistence;
 
 import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.text.Phrase;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
@@ -188,7 +189,7 @@ public final class SetAsideFiles implements SetAsideStore.Owner {
         }
         tidyOnce();
         if (tasks.size() >= TASKS_MAX) {
-            loop.submit(() -> onProblem.accept("too many requests wait for the disk, try again"));
+            loop.submit(() -> onProblem.accept("too many requests wait for the disk" + Phrase.TRY_AGAIN));
             return;
         }
         SetAsideStore store = store();

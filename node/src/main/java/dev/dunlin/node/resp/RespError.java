@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.base.UserData;
 import dev.dunlin.base.advice.NodeAdvice;
+import dev.dunlin.base.text.Phrase;
 import java.nio.charset.Charset;
 
 /// An error reply: its prefix and text, byte for byte as in Redis.
@@ -136,10 +137,10 @@ public final class RespError {
     public static final RespError CROSS_SLOT =
             of("CROSSSLOT Keys in request don't hash to the same slot");
     public static final RespError STANDBY =
-            of("READONLY You can't write against a standby cluster.");
+            of("READONLY You can't write " + Phrase.STANDBY + ".");
     public static final RespError NO_ROLE =
             of(
-                    "READONLY This shard has no role yet. Start its follower, and see "
+                    "READONLY " + Phrase.NO_ROLE + " yet. Start its follower, and see "
                             + NodeAdvice.STANDBY_STATUS.text()
                             + ". If the other cluster has no data, run "
                             + NodeAdvice.STANDBY_ACTIVATE.text()

@@ -2,6 +2,7 @@
 package dev.dunlin.clusterbus.engine.lossless;
 
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.text.Phrase;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.engine.liveness.WriteLease;
@@ -49,7 +50,7 @@ public final class FirstSlots {
         }
         ShardRecord record = terms.changeable();
         if (record == null || !record.lossless() || core.recovering || !lease.held()) {
-            return CommandResult.error("This primary cannot change its record now, try again");
+            return CommandResult.error("This primary cannot change its record now" + Phrase.TRY_AGAIN);
         }
         core.info("taking first slots slots=" + slots);
         terms.propose(record.withSlots(slots, List.of()));

@@ -3,6 +3,7 @@ package dev.dunlin.clusterbus.engine.lossless;
 
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.text.Phrase;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.engine.state.Core;
@@ -90,7 +91,7 @@ public final class LosslessRefusals {
                         + CommandResult.RELEASE
                         + " "
                         + node
-                        + " to that primary, then try again");
+                        + " to that primary" + Phrase.THEN_TRY_AGAIN);
     }
 
     private static @Nullable CommandResult replicate(@Nullable Node primary, Core core) {
@@ -111,7 +112,7 @@ public final class LosslessRefusals {
         }
         return core.records.isExcluded()
                 ? CommandResult.error(
-                        "This replica is not in the in-sync set. Wait until it has joined, or use CLUSTER DURABILITY ACCEPT-LOSS")
+                        Phrase.NOT_IN_SYNC_SET + ". Wait until it has joined, or use CLUSTER DURABILITY ACCEPT-LOSS")
                 : null;
     }
 }

@@ -3,6 +3,7 @@ package dev.dunlin.clusterbus.engine.lossless;
 
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.text.Phrase;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.engine.liveness.WriteLease;
@@ -45,13 +46,13 @@ public final class ModeSwitch {
     public CommandResult set(ClusterCommand.SetDurability command) {
         ShardRecord held = terms.held();
         if (core.myself().isReplica()) {
-            return CommandResult.error("This node is a replica. Send the command to its primary");
+            return CommandResult.error("This node is a replica. " + Phrase.SEND_TO_PRIMARY);
         }
         if (core.recovering || !lease.held() || (held == null && core.records.mine() != null)) {
-            return CommandResult.error("This primary does not serve at the moment, try again");
+            return CommandResult.error("This primary does not serve at the moment" + Phrase.TRY_AGAIN);
         }
         if (!command.lossless() && held != null && isMigrating(held)) {
-            return CommandResult.error("A slot migration is not finished yet, try again");
+            return CommandResult.error("A slot migration is not finished yet" + Phrase.TRY_AGAIN);
         }
         if (command.lossless() && held == null) {
             List<NodeId> chosen = keepers.choose();

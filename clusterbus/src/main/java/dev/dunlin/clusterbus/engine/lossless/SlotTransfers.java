@@ -3,6 +3,7 @@ package dev.dunlin.clusterbus.engine.lossless;
 
 import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.text.Phrase;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.engine.state.Core;
@@ -164,7 +165,7 @@ public final class SlotTransfers {
     }
 
     private static CommandResult busy() {
-        return CommandResult.error("An earlier migration is not finished yet, try again");
+        return CommandResult.error("An earlier migration is not finished yet" + Phrase.TRY_AGAIN);
     }
 
     /// Does what is due. Called at the end of every step of the engine.

@@ -5,6 +5,7 @@ import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.text.Phrase;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
 import dev.dunlin.controlplane.workflow.context.StepContext;
@@ -57,7 +58,7 @@ final class MigrationRetries {
         context.meter()
                 .stalled(
                         e.text()
-                                + " (try "
+                                + Phrase.RETRY
                                 + inARow
                                 + " of "
                                 + context.retry().attemptsMax()

@@ -180,7 +180,7 @@ public final class SlotMigration {
                     // An earlier migration that was unfinished may have caused the refusal.
                     failures.failed(
                             waited && e.reason() == Reason.OTHER
-                                    ? new NodeException(e.node(), Reason.TRY_AGAIN, e.text())
+                                    ? e.as(Reason.TRY_AGAIN)
                                     : e,
                             slots.unmoved().next(0));
                 }

@@ -7,6 +7,7 @@ import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.RestartLoss;
+import dev.dunlin.base.text.Phrase;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.nodeclient.Survivors;
@@ -65,7 +66,7 @@ public final class AcceptLoss {
                                 + shard.primary().slots()
                                 + ": acknowledged writes that "
                                 + node.name()
-                                + " does not have are lost for good; the other nodes of its shard will discard them when they return")
+                                + " does not have" + Phrase.ARE_LOST + " for good; the other nodes of its shard will discard them when they return")
                 .withWarnings(warnings)
                 .withCopies(Recover.copiesOf(survivors, shard, node));
     }
@@ -81,7 +82,7 @@ public final class AcceptLoss {
                                 .map(loss ->
                                         "slots "
                                                 + loss.slots()
-                                                + ": the writes that a restart has dropped are lost for good. "
+                                                + ": the writes that a restart has dropped" + Phrase.ARE_LOST + " for good. "
                                                 + node.name()
                                                 + " "
                                                 + loss.text())
@@ -114,7 +115,7 @@ public final class AcceptLoss {
                         + shard.primary().slots()
                         + ": all data of "
                         + shard.primary().slots().count()
-                        + " slots is lost for good");
+                        + " slots" + Phrase.IS_LOST + " for good");
     }
 
     private static void requireStopped(

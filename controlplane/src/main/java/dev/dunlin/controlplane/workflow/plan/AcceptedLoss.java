@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane.workflow.plan;
 
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.text.Phrase;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -11,7 +12,7 @@ import java.util.stream.Stream;
 /// A plan keeps it as a warning, so that the record has the words that were confirmed, and 1.3.0 can read the journal.
 public record AcceptedLoss(SlotSet slots, String text) {
     private static final Pattern WARNING =
-            Pattern.compile("^slots ([-0-9 ]+): (.*\\b(?:is|are|may be) lost\\b.*)");
+            Pattern.compile("^slots ([-0-9 ]+): (.*(?:%s|%s|%s)\\b.*)".formatted(Phrase.IS_LOST, Phrase.ARE_LOST, Phrase.MAY_BE_LOST));
 
     public static List<AcceptedLoss> of(Plan plan) {
         Stream<AcceptedLoss> warned =

@@ -10,6 +10,7 @@ import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.text.Phrase;
 import dev.dunlin.controlplane.inventory.Copy;
 import dev.dunlin.controlplane.inventory.Inventory;
 import dev.dunlin.controlplane.inventory.ShardCopies;
@@ -100,7 +101,7 @@ final class DataChoice {
                             .asTyped());
         }
         if (request.missing() == Recover.Missing.EMPTY) {
-            warn(found, "all keys are lost" + lastSize(found));
+            warn(found, "all keys" + Phrase.ARE_LOST + lastSize(found));
         }
         warnOfNewerCopies(found);
     }
@@ -112,7 +113,7 @@ final class DataChoice {
                 Advice.of(
                         "slots "
                                 + slots
-                                + ": the keys that were not loaded yet are lost. These slots go on with "
+                                + ": the keys that were not loaded yet" + Phrase.ARE_LOST + ". These slots go on with "
                                 + (keys == null
                                         ? "an unknown number of keys"
                                         : keys + (keys == 1 ? " key" : " keys"))
@@ -182,7 +183,7 @@ final class DataChoice {
                     found,
                     "acknowledged writes that "
                             + leader.name()
-                            + " does not have are lost. "
+                            + " does not have" + Phrase.ARE_LOST + ". "
                             + Objects.requireNonNull(found.survivor()).text()
                             + " has restarted, so its data is as old as its files"
                             + lastSize(found));
@@ -194,7 +195,7 @@ final class DataChoice {
                     found,
                     "acknowledged writes that "
                             + leader.name()
-                            + " does not have are lost"
+                            + " does not have" + Phrase.ARE_LOST
                             + (farBehind
                                     ? ". "
                                             + Objects.requireNonNull(found.survivor()).text()
@@ -204,7 +205,7 @@ final class DataChoice {
         } else if (survivors.lacksKeepers(shard) && !leader.isPrimary()) {
             warn(
                     found,
-                    "acknowledged writes may be lost. "
+                    "acknowledged writes" + Phrase.MAY_BE_LOST + ". "
                             + Optional.ofNullable(found.survivor())
                                     .filter(copy -> copy.place().equals(leader.name()))
                                     .map(Copy::text)

@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.workflow.plan;
 
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.config.Declaration;
+import dev.dunlin.base.text.Phrase;
 import dev.dunlin.controlplane.nodeclient.DirectiveSource;
 import dev.dunlin.controlplane.topology.Durability;
 import java.util.List;
@@ -21,10 +22,6 @@ public record DurabilityChoice(
         Map<String, String> directives,
         Map<Declaration, Boolean> declarations,
         List<Advice> warnings) {
-    /// Begins the warning for a cluster that is async by default.
-    public static final String IS_ASYNC =
-            "the cluster is async, so it can lose acknowledged writes; ";
-
     private static final String ALWAYS = "always";
 
     /// What the operator has said.
@@ -112,7 +109,7 @@ public record DurabilityChoice(
     }
 
     private static DurabilityChoice asyncBecause(String why) {
-        return async(false, List.of(Advice.of(IS_ASYNC + why)));
+        return async(false, List.of(Advice.of(Phrase.IS_ASYNC + why)));
     }
 
     private static DurabilityChoice async(boolean chosen, List<Advice> warnings) {

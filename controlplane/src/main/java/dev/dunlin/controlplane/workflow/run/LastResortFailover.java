@@ -16,7 +16,7 @@ final class LastResortFailover {
         try {
             client.failover(replica, mode);
         } catch (NodeException e) {
-            if (!e.text().contains(ForcedFailover.NO_DATA_SET)) {
+            if (!e.shows(NodeException.Fact.NO_DATA_SET)) {
                 throw e;
             }
             client.ask(replica, "CLUSTER", "FAILOVER", mode.name(), ForcedFailover.ACCEPT_LOSS);

@@ -90,7 +90,7 @@ final class StepRunner {
                         context.client().addSlots(step.node().address(), missing);
                     } catch (NodeException e) {
                         // A lossless primary changes its record for one thing at a time.
-                        if (!e.text().endsWith("try again")) {
+                        if (e.reason() != NodeException.Reason.TRY_AGAIN) {
                             throw e;
                         }
                         return e.text();

@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.workflow.run;
 
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
+import dev.dunlin.base.text.Phrase;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.workflow.context.StepContext;
 import dev.dunlin.controlplane.workflow.journal.Failure;
@@ -57,7 +58,7 @@ final class WarmUpWait {
                             (cold.size() == 1
                                             ? cold.getFirst() + " is"
                                             : cold.size() + " nodes are")
-                                    + " warming up ("
+                                    + Phrase.WARMING_UP + " ("
                                     + seconds
                                     + " s)");
             context.pause(POLL);

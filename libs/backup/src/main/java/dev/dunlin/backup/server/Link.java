@@ -11,6 +11,7 @@ import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.discovery.PortRules;
 import dev.dunlin.base.secrets.NodeLogin;
+import dev.dunlin.base.text.Phrase;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.ValueCommands;
 import dev.dunlin.formats.replication.RequestLimit;
@@ -228,11 +229,11 @@ public final class Link implements Closeable {
                             Advice.of(
                                     address + " refuses " + what + ": ",
                                     Advice.relayed(refusal.text())),
-                            refusal.text().contains("no role")
+                            Phrase.NO_ROLE.isIn(refusal.text())
                                     ? Advice.of(
                                             clusterctl("standby activate"),
                                             ", unless the other cluster has the data")
-                                    : refusal.text().contains("standby")
+                                    : Phrase.STANDBY.isIn(refusal.text())
                                             ? Advice.of(
                                                     "name the active cluster, whose writes reach the standby; or make this one active first, with ",
                                                     clusterctl("standby promote"))

@@ -14,10 +14,10 @@ import static dev.dunlin.node.command.args.Flag.SKIP_AUDIT;
 import static dev.dunlin.node.command.args.Flag.STALE;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
-import dev.dunlin.base.cluster.ForcedFailover;
 import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotRange;
+import dev.dunlin.base.text.Phrase;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.ClusterCommand.FailoverMode;
 import dev.dunlin.clusterbus.engine.CommandResult;
@@ -60,7 +60,7 @@ public final class ClusterCommands {
 
     private static final RespError NO_DATA_SET =
             RespError.of(
-                    ForcedFailover.NO_DATA_SET
+                    Phrase.NO_DATA_SET
                             + ", so a failover would lose the shard's data."
                             + " Wait until it has synced, or promote another replica."
                             + " If no other node has the data, run clusterctl recover, or add ACCEPT-LOSS to this command");

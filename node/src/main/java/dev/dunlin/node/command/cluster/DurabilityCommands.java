@@ -3,6 +3,7 @@ package dev.dunlin.node.command.cluster;
 
 import dev.dunlin.base.cluster.LoadReport;
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.text.Phrase;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.model.ClusterView;
@@ -31,7 +32,7 @@ final class DurabilityCommands {
             RespError.of(
                     "ERR Lossless mode is not possible: it needs appendonly yes on every node");
     private static final RespError MIGRATING =
-            RespError.of("ERR A slot migration is not finished yet, try again");
+            RespError.of("ERR A slot migration is not finished yet" + Phrase.TRY_AGAIN);
 
     private DurabilityCommands() {}
 

@@ -8,6 +8,7 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedTransfer;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.StandbyPosition;
+import dev.dunlin.base.text.Phrase;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.formats.number.Decimal;
@@ -33,7 +34,7 @@ import java.util.stream.Stream;
 final class SlotMigrationCommands {
     private static final RespError OF_ANOTHER_SERVER =
             RespError.of(
-                    "ERR This node takes whole slots only from nodes of its own kind; move their keys"
+                    "ERR This node takes whole slots only from nodes " + Phrase.ONLY_FROM_OWN_KIND + "; move their keys"
                             + " with MIGRATE");
 
     private SlotMigrationCommands() {}

@@ -17,6 +17,7 @@ import dev.dunlin.base.cluster.ProbeResult;
 import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.base.config.StoredBusSecret;
 import dev.dunlin.base.config.StoredConfiguration;
+import dev.dunlin.base.text.Phrase;
 import dev.dunlin.clusterbus.transport.BusSecrets;
 import dev.dunlin.node.acl.User;
 import dev.dunlin.node.acl.Users;
@@ -138,7 +139,7 @@ public final class StoredConfigCommands {
                 || !ctx.services()
                         .restartProbe()
                         .run(member, results -> wait.end(reply -> write(results, reply)))) {
-            throw refusal("the node cannot start a probe now, try again");
+            throw refusal("the node cannot start a probe now" + Phrase.TRY_AGAIN);
         }
         ctx.client().block(wait);
     }
