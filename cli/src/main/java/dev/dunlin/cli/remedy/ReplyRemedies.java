@@ -27,9 +27,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /// Completes the advice in every reply of a control plane, before a command sees it.
 public record ReplyRemedies(Remedies remedies) implements ClientInterceptor {
+    // Placeholders for addresses that only a follower knows.
+    private static final String OWN_SEED = "FOLLOWER_SEED";
+    private static final String OTHER_SEED = "FOLLOWER_FROM";
+
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(
             MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
@@ -138,8 +143,8 @@ public record ReplyRemedies(Remedies remedies) implements ClientInterceptor {
     /// A standby's follower sends the same report to both clusters, so the checked one need not be its own.
     private Remedies ofFollower() {
         return new Remedies(
-                new Route(Map.of("--seed", "FOLLOWER_SEED"), true),
-                new Route(Map.of("--seed", "FOLLOWER_FROM"), true),
+                new Route(Map.of("--seed", OWN_SEED), true),
+                new Route(Map.of("--seed", OTHER_SEED), true),
                 remedies.commands(),
                 List::of,
                 Optional::empty,
@@ -160,10 +165,10 @@ public record ReplyRemedies(Remedies remedies) implements ClientInterceptor {
         String note =
                 (reported ? ofFollower() : remedies)
                         .sentence(AdviceCodec.decode(finding.getNote(), encoded));
-        if ((evidence + note).contains("--seed FOLLOWER_")) {
+        if (Stream.of(OWN_SEED, OTHER_SEED).anyMatch((evidence + note)::contains)) {
             note +=
                     (note.isEmpty() ? "" : "; ")
-                            + "FOLLOWER_SEED is that follower's own cluster, and FOLLOWER_FROM the other one";
+                            + OWN_SEED + " is that follower's own cluster, and " + OTHER_SEED + " the other one";
         }
         Finding.Builder completed = finding.toBuilder().setEvidence(evidence);
         List<String> given = finding.getRemedyArgumentsList();

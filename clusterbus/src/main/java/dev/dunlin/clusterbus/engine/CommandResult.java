@@ -13,14 +13,13 @@ public sealed interface CommandResult {
     record Text(String text) implements CommandResult {}
 
     /// An error: the line after `-`, byte-equal to Redis's.
-    record Refused(String text) implements CommandResult {
-        /// {@return whether the command may succeed once the lossless primaries have released its node}
-        public boolean asksForRelease() {
-            return text.contains(RELEASE);
+    ///
+    /// @param asksForRelease whether the command may succeed once the lossless primaries have released its node
+    record Refused(String text, boolean asksForRelease) implements CommandResult {
+        public Refused(String text) {
+            this(text, false);
         }
     }
-
-    String RELEASE = "CLUSTER DURABILITY RELEASE";
 
     /// The answer to a command that would move a slot of a lossless shard without its record.
     Refused ONLY_WHOLE_SLOTS =

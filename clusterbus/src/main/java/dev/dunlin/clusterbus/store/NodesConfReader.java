@@ -8,6 +8,7 @@ import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.text.PlainText;
 import dev.dunlin.clusterbus.model.IdentityRecord;
 import dev.dunlin.clusterbus.model.KeptRecord;
 import dev.dunlin.clusterbus.model.KeptRecordText;
@@ -41,6 +42,7 @@ final class NodesConfReader {
     private final List<NodeId> lost = new ArrayList<>();
     private @Nullable IdentityRecord identity;
     private int line;
+    private String content = "";
     private final boolean tls;
 
     NodesConfReader(boolean tls) {
@@ -48,8 +50,9 @@ final class NodesConfReader {
     }
 
     PersistedState read(String text) throws NodesConfException {
-        for (String content : text.split("\n", -1)) {
+        for (String next : text.split("\n", -1)) {
             line++;
+            content = next;
             String[] fields = content.trim().split(" +", -1);
             if (fields[0].isEmpty()) {
                 // Redis 7.0 overwrites the file in place and pads a shorter text with line ends.
@@ -248,7 +251,7 @@ final class NodesConfReader {
     }
 
     private NodesConfException error(String message) {
-        return new NodesConfException(line, message);
+        return new NodesConfException(line, message + PlainText.invisibleIn(content));
     }
 
     /// `ip:port[@busPort][,[hostname][,name=value]*]`

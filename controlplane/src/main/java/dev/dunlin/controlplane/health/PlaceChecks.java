@@ -30,13 +30,17 @@ public final class PlaceChecks {
     ///
     /// @param kind `machine` or `zone`
     /// @param stops why the cluster would stop; empty if it would survive
+    /// @param hasAllCopies whether the reason in `stops` is that it has all copies of a shard
     /// @param afterFailover whether it would stop after some failovers
     public record Loss(
             String kind,
             String name,
             List<ClusterNode> nodes,
             String stops,
+            boolean hasAllCopies,
             boolean afterFailover) {}
+
+    private record Stop(String why, boolean hasAllCopies) {}
 
     private PlaceChecks(ClusterSnapshot snapshot) {
         this.snapshot = snapshot;
@@ -64,29 +68,26 @@ public final class PlaceChecks {
                                         Collectors.toList()));
         places.remove("");
         return places.entrySet().stream()
-                .map(place ->
-                        new Loss(
-                                kind,
-                                place.getKey(),
-                                place.getValue(),
-                                stops(place.getValue()),
-                                stopsAfterFailovers(place.getValue())));
+                .map(place -> {
+                    Stop stop = stop(place.getValue());
+                    return new Loss(kind, place.getKey(), place.getValue(), stop.why(), stop.hasAllCopies(), stopsAfterFailovers(place.getValue()));
+                });
     }
 
-    private String stops(List<ClusterNode> gone) {
+    private Stop stop(List<ClusterNode> gone) {
         if (!voting.hasMajorityWithout(gone::contains)) {
-            return "no majority of the voters would be left";
+            return new Stop("no majority of the voters would be left", false);
         }
         for (ShardDurability shard : ShardDurability.all(snapshot)) {
             if (shard.hasSlots() && gone.containsAll(shard.nodes())) {
-                return "it has all copies of the shard of " + shard.primary().name();
+                return new Stop("it has all copies of the shard of " + shard.primary().name(), true);
             }
             if (shard.nodes().stream().anyMatch(gone::contains)
                     && !new Survivors(snapshot).hasKeepersWithout(shard, gone::contains)) {
-                return "it has most keepers of the shard of " + shard.primary().name();
+                return new Stop("it has most keepers of the shard of " + shard.primary().name(), false);
             }
         }
-        return "";
+        return new Stop("", false);
     }
 
     private boolean stopsAfterFailovers(List<ClusterNode> gone) {
@@ -129,7 +130,7 @@ public final class PlaceChecks {
     }
 
     private Optional<Finding> finding(Loss loss) {
-        boolean now = !loss.stops().isEmpty() && !loss.stops().contains("all copies");
+        boolean now = !loss.stops().isEmpty() && !loss.hasAllCopies();
         if (!now && !loss.afterFailover()) {
             return Optional.empty();
         }

@@ -43,7 +43,7 @@ final class ConnectFailures {
                     node,
                     Reason.UNREACHABLE,
                     "this is not a node: the answer is not in the Redis protocol",
-                    "check the port; a control plane is named with --server, not with --seed", Set.of());
+                    "check the port; a control plane is named with --server, not with --seed");
         }
         if (has(error, RedisCommandTimeoutException.class)) {
             return new NodeException(node, Reason.UNREACHABLE, "it accepts connections, but does not answer", advice(error, tls), Set.of(Fact.HUNG));

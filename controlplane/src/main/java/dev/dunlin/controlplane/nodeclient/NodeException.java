@@ -122,6 +122,10 @@ public final class NodeException extends Exception {
         this(node, reason, text, "", Set.of(facts));
     }
 
+    NodeException(HostPort node, Reason reason, String text, String advice) {
+        this(node, reason, text, advice, Set.of());
+    }
+
     NodeException(HostPort node, Reason reason, String text, String advice, Set<Fact> facts) {
         super(node + ": " + text);
         this.node = node;

@@ -45,7 +45,6 @@ import org.slf4j.LoggerFactory;
 /// Thread: its own; [#status] may be called from any.
 public final class Reconciler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
-    private static final String REASON = "keep ";
     private static final Duration PAUSE_BUSY = Duration.ofMillis(500);
     private static final Duration PAUSE_IDLE = Duration.ofSeconds(2);
     private static final Duration PAUSE_MAX = Duration.ofMinutes(2);
@@ -240,7 +239,7 @@ public final class Reconciler implements AutoCloseable {
         if (last.isEmpty()
                 || last.getFirst().state() != Workflow.State.FAILED
                 || last.getFirst().plan().kind() == Plan.Kind.SET_DURABILITY
-                || !last.getFirst().reason().startsWith(REASON)) {
+                || !last.getFirst().order().isOwn()) {
             return false;
         }
         started = runner.retry(last.getFirst().id()).status().id();
@@ -248,13 +247,11 @@ public final class Reconciler implements AutoCloseable {
     }
 
     private void watch(Workflow.Status running) throws Refused, IOException, NodeException {
-        String reason = running.reason();
-        if (reason.startsWith(REASON)
-                && !reason.equals(reason())
+        if (running.order().isOwn() && !running.reason().equals(reason())
                 && running.state() == Workflow.State.RUNNING) {
             report(false, "Cancelled", "no longer wanted: " + running.plan().kind());
             runner.cancel(running.id());
-        } else if (!reason.startsWith(REASON)) {
+        } else if (!running.order().isOwn()) {
             status = Advice.of("waiting for workflow " + running.id() + ", which a user started");
         } else if (running.plan().kind() == Plan.Kind.CREATE_CLUSTER
                 && running.state() == Workflow.State.RUNNING
@@ -300,14 +297,15 @@ public final class Reconciler implements AutoCloseable {
                 .toList();
     }
 
+    /// It also says for which layout a workflow was started.
     private String reason() {
-        return REASON + layout.text();
+        return "keep " + layout.text();
     }
 
     private boolean migrationInterrupted() {
         return runner.list(Integer.MAX_VALUE).stream()
                 .filter(workflow -> workflow.plan().kind() == Plan.Kind.REBALANCE_SLOTS)
-                .filter(workflow -> workflow.reason().startsWith(REASON))
+                .filter(workflow -> workflow.order().isOwn())
                 .findFirst()
                 .filter(workflow -> workflow.state() != Workflow.State.SUCCEEDED)
                 .isPresent();
@@ -316,7 +314,7 @@ public final class Reconciler implements AutoCloseable {
     /// {@return the versions of the stored configuration that reconcilers have made, as far as the journal goes back}
     private Set<Long> ownVersions() {
         return runner.list(Integer.MAX_VALUE).stream()
-                .filter(workflow -> workflow.reason().startsWith(REASON))
+                .filter(workflow -> workflow.order().isOwn())
                 .flatMap(
                         workflow -> workflow.plan().stepsOf(Step.StoreConfiguration.class).stream())
                 .map(Step.StoreConfiguration::version)

@@ -5,10 +5,12 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.controlplane.workflow.FakeCluster;
 import dev.dunlin.controlplane.workflow.FakeNodeClient;
 import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
 import dev.dunlin.controlplane.workflow.Harness;
+import dev.dunlin.controlplane.workflow.journal.Workflow;
 import dev.dunlin.testkit.Repetition;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -76,6 +78,21 @@ class ReconcilerTest {
         platform.outdated.addAll(smaller.places());
         keep(smaller);
         assertShards(3, 1);
+    }
+
+    @Test
+    void givenAUsersReasonLikeTheReconcilers_whenItsWorkflowRuns_thenItIsNotCancelled() throws Exception {
+        keep(layout(3, 1));
+
+        try (var kept = new Kept(layout(3, 1), Fault.NONE, 0)) {
+            kept.client.afterMigrate = kept.reconciler::turn;
+            kept.client.afterMigrateSlots = kept.reconciler::turn;
+            var plan = kept.harness.changes.reshard(List.of(), node(0, 0).address.toString(), 200, SlotSet.EMPTY);
+
+            assertThat(kept.harness.run(plan, "keep the hot shard small").state())
+                    .isEqualTo(Workflow.State.SUCCEEDED);
+            assertThat(kept.reconciler.status()).contains("which a user started");
+        }
     }
 
     @Test
@@ -541,12 +558,13 @@ class ReconcilerTest {
 
     /// A control plane that keeps the cluster in its wanted state. The test runs every turn of the reconciler.
     private final class Kept implements AutoCloseable {
+        private final FakeNodeClient client;
         private final Harness harness;
         private final Reconciler reconciler;
         private boolean crashed;
 
         Kept(Layout layout, Fault fault, int faultAtCall) throws IOException {
-            var client = new FakeNodeClient(cluster, 1, fault, faultAtCall);
+            client = new FakeNodeClient(cluster, 1, fault, faultAtCall);
             harness = new Harness(temp, cluster, client);
             reconciler =
                     new Reconciler(

@@ -71,10 +71,10 @@ public final class FakeNodeClient implements NodeClient {
     volatile @Nullable String oversizedKey;
 
     /// Happens once, after the next MIGRATE.
-    Runnable afterMigrate = () -> {};
+    public Runnable afterMigrate =  () -> {};
 
     /// Happens when an atomic migration has begun.
-    Runnable afterMigrateSlots = () -> {};
+    public Runnable afterMigrateSlots =  () -> {};
 
     /// A client whose calls all succeed.
     public FakeNodeClient(FakeCluster cluster) {

@@ -8,6 +8,7 @@ import dev.dunlin.controlplane.nodeclient.ClusterReader;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.workflow.context.Pacer;
 import dev.dunlin.controlplane.workflow.context.RetryPolicy;
+import dev.dunlin.controlplane.workflow.journal.BackoffLimits;
 import dev.dunlin.controlplane.workflow.journal.Order;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
 import dev.dunlin.controlplane.workflow.journal.WorkflowStore;
@@ -88,7 +89,11 @@ public final class Harness implements AutoCloseable {
 
     /// Starts a plan as a request does, and waits for its end.
     public Workflow.Status run(Plan plan) throws Refused, InterruptedException {
-        return await(changes.start(plan, "", "", 0));
+        return run(plan, "");
+    }
+
+    public Workflow.Status run(Plan plan, String reason) throws Refused, InterruptedException {
+        return await(changes.start(plan, new Order("", reason, "a user", 0, BackoffLimits.DEFAULT, false)));
     }
 
     /// The same for a plan that must succeed.

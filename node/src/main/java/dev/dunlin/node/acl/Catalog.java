@@ -54,7 +54,7 @@ public final class Catalog {
             return new BitSet();
         }
         if (ids == null) {
-            throw new RuleException(RuleException.UNKNOWN_NAME);
+            throw RuleException.unknownName();
         }
         return ids;
     }

@@ -60,7 +60,7 @@ public final class Rights {
                     changed.apply(rule, catalog, allChannels);
                 }
             } catch (RuleException e) {
-                throw new RuleException(e.reason(), rule);
+                throw e.in(rule);
             }
         }
         return changed;

@@ -316,7 +316,7 @@ final class IncomingMigrations {
                                         receiver.slots(), source, receiver.rules().epochMax())
                                 : new ClusterCommand.PrepareSlots(
                                         receiver.slots(), source, transferId));
-        if (result instanceof CommandResult.Refused(String text)) {
+        if (result instanceof CommandResult.Refused(String text, _)) {
             return RespError.of(text);
         }
         receiver.rules().taken();

@@ -173,7 +173,7 @@ final class MigrationSource implements TargetLink.Listener {
 
     /// {@return whether the cluster bus has accepted `command`; the migration fails otherwise}
     private boolean succeeds(ClusterCommand command) {
-        if (cluster.execute(command) instanceof CommandResult.Refused(String text)) {
+        if (cluster.execute(command) instanceof CommandResult.Refused(String text, _)) {
             rules.fail(text);
             return false;
         }

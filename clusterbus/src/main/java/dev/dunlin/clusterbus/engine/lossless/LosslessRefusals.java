@@ -80,18 +80,14 @@ public final class LosslessRefusals {
     }
 
     private static CommandResult needed(NodeId node, ShardRecord record) {
-        return CommandResult.error(
-                "Node "
-                        + node
-                        + " is a "
+        return new CommandResult.Refused(
+"ERR Node " + node + " is a "
                         + (record.hasMember(node) ? "member" : "keeper")
                         + " of the lossless shard of "
                         + record.primary()
-                        + ". Send "
-                        + CommandResult.RELEASE
-                        + " "
+                        + ". Send CLUSTER DURABILITY RELEASE "
                         + node
-                        + " to that primary" + Phrase.THEN_TRY_AGAIN);
+                        + " to that primary" + Phrase.THEN_TRY_AGAIN, true);
     }
 
     private static @Nullable CommandResult replicate(@Nullable Node primary, Core core) {

@@ -12,15 +12,22 @@ public record Order(
         int slotsPerSecondMax,
         BackoffLimits backoff,
         boolean noWaitWarmUp) {
+    /// Journals store it, so it must not change.
+    private static final String OWN_CALLER = "the control plane";
+
     /// {@return an order that the control plane gives itself}
     public static Order own(String requestId, String reason, int slotsPerSecondMax) {
         return new Order(
                 requestId,
-                reason,
-                "the control plane",
+                reason, OWN_CALLER,
                 slotsPerSecondMax,
                 BackoffLimits.DEFAULT,
                 false);
+    }
+
+    /// {@return whether no user has given it}
+    public boolean isOwn() {
+        return caller.equals(OWN_CALLER);
     }
 
     public Order withoutWaitForWarmUp() {

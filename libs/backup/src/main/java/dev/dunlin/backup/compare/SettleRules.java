@@ -38,7 +38,11 @@ final class SettleRules {
     record Side(NodePosition position, Reading reading) {}
 
     /// @param reason why it is undecided; else empty
-    record Verdict(Outcome outcome, Set<Aspect> aspects, String reason) {}
+    record Verdict(Outcome outcome, Set<Aspect> aspects, String reason, boolean isLagging) {
+        Verdict(Outcome outcome, Set<Aspect> aspects, String reason) {
+            this(outcome, aspects, reason, false);
+        }
+    }
 
     private record Look(Side source, Side copy) {}
 
@@ -109,7 +113,7 @@ final class SettleRules {
             return Optional.of(
                     tolerated.isEmpty()
                             ? new Verdict(
-                                    Outcome.UNDECIDED, found.aspects, settled ? LAGGING : CHANGING)
+                                    Outcome.UNDECIDED, found.aspects, settled ? LAGGING : CHANGING, settled)
                             : new Verdict(Outcome.TOLERATED, tolerated, ""));
         }
         pauseMs =

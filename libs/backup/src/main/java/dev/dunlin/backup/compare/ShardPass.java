@@ -293,7 +293,7 @@ final class ShardPass {
         if (verdict.outcome() == Outcome.EQUAL) {
             return;
         }
-        laggingKeys += verdict.reason().equals(SettleRules.LAGGING) ? 1 : 0;
+        laggingKeys += verdict.isLagging() ? 1 : 0;
         String key = suspect.key;
         int slot = Nodes.slot(key);
         findings.add(

@@ -180,7 +180,7 @@ public final class ClusterCommands {
             case CommandResult.Ok _ -> reply.ok();
             case CommandResult.Count(long value) -> reply.integer(value);
             case CommandResult.Text(String text) -> reply.simple(text);
-            case CommandResult.Refused(String text) -> reply.error(RespError.of(text));
+            case CommandResult.Refused(String text, _) -> reply.error(RespError.of(text));
         }
     }
 

@@ -74,7 +74,7 @@ final class LostNodeCommands {
     }
 
     private static void write(CommandResult result, ReplyWriter reply) {
-        if (result instanceof CommandResult.Refused(String text)) {
+        if (result instanceof CommandResult.Refused(String text, _)) {
             reply.error(RespError.of(text));
         } else {
             reply.ok();

@@ -55,7 +55,7 @@ final class SetSlotCommand {
             LosslessSetSlot.run(ctx, args, slot, reply);
             return;
         }
-        if (result instanceof CommandResult.Refused(String text)) {
+        if (result instanceof CommandResult.Refused(String text, _)) {
             reply.error(RespError.of(text));
             return;
         }

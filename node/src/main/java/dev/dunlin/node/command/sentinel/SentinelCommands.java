@@ -193,7 +193,7 @@ public final class SentinelCommands {
             var command = new ClusterCommand.Failover(ClusterCommand.FailoverMode.COORDINATED);
             CommandResult result =
                     Objects.requireNonNull(ctx.services().cluster()).execute(command);
-            answer(result instanceof CommandResult.Refused(String text) ? text : null, reply);
+            answer(result instanceof CommandResult.Refused(String text, _) ? text : null, reply);
         } else {
             CommandException.check(ctx.mayBlock(), NO_REPLICA);
             client.block(ClientWait.UNTIL_ANSWERED);
