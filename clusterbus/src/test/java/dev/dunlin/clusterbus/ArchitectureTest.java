@@ -42,7 +42,6 @@ class ArchitectureTest {
                             BASE,
                             BASE + ".cluster",
                             BASE + ".config",
-                            BASE + ".text",
                             MODEL,
                             "java.lang..",
                             "java.util..",
