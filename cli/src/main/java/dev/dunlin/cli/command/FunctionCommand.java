@@ -56,7 +56,7 @@ import picocli.CommandLine.Parameters;
         })
 final class FunctionCommand implements Callable<Integer> {
     private static final int FILE_BYTES_MAX = 2 << 20;
-    
+
     private final Session session;
 
     /// What to do.
@@ -184,7 +184,8 @@ final class FunctionCommand implements Callable<Integer> {
         try {
             return ByteString.copyFrom(PlainText.raw(bytes), ISO_8859_1);
         } catch (IOException e) {
-            throw CliException.usage("cannot read " + file + ": " + e.getMessage(), clusterctl("function --help"));
+            throw CliException.usage(
+                    "cannot read " + file + ": " + e.getMessage(), clusterctl("function --help"));
         }
     }
 }

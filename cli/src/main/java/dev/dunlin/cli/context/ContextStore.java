@@ -76,7 +76,8 @@ public final class ContextStore {
                             + ": "
                             + (e instanceof InvalidPathException
                                     ? "a path is invalid"
-                                    : e.getMessage()) + PlainText.invisibleIn(String.join("\n", lines)),
+                                    : e.getMessage())
+                            + PlainText.invisibleIn(String.join("\n", lines)),
                     Advice.of(
                             "correct the file (docs/operate/contexts.md lists its settings), or ",
                             clusterctl("context delete", name)));

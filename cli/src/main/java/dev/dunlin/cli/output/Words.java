@@ -91,7 +91,9 @@ public final class Words {
 
     /// {@return a key as text; bytes that are not UTF-8 are written as `\xNN`}
     public static String key(ByteString key) {
-        return key.isValidUtf8() ? key.toStringUtf8() : Escapes.hex(key.toString(ISO_8859_1), c -> c > 0x7f);
+        return key.isValidUtf8()
+                ? key.toStringUtf8()
+                : Escapes.hex(key.toString(ISO_8859_1), c -> c > 0x7f);
     }
 
     /// {@return `REBALANCE_SLOTS` as `rebalance slots`}

@@ -168,7 +168,10 @@ public record ReplyRemedies(Remedies remedies) implements ClientInterceptor {
         if (Stream.of(OWN_SEED, OTHER_SEED).anyMatch((evidence + note)::contains)) {
             note +=
                     (note.isEmpty() ? "" : "; ")
-                            + OWN_SEED + " is that follower's own cluster, and " + OTHER_SEED + " the other one";
+                            + OWN_SEED
+                            + " is that follower's own cluster, and "
+                            + OTHER_SEED
+                            + " the other one";
         }
         Finding.Builder completed = finding.toBuilder().setEvidence(evidence);
         List<String> given = finding.getRemedyArgumentsList();

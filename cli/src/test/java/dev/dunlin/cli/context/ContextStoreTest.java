@@ -87,8 +87,10 @@ class ContextStoreTest {
                                 home + "/.config/dunlin/contexts/ca.crt"));
 
         assertThat(load(text.getBytes(StandardCharsets.UTF_8))).isEqualTo(expected);
-        assertThatThrownBy(() -> load(text.getBytes(StandardCharsets.UTF_16LE))).hasMessageContaining("UTF-16");
-        assertThatThrownBy(() -> load(text.replace("seed", "seed\u200b").getBytes(StandardCharsets.UTF_8)))
+        assertThatThrownBy(() -> load(text.getBytes(StandardCharsets.UTF_16LE)))
+                .hasMessageContaining("UTF-16");
+        assertThatThrownBy(() ->
+                        load(text.replace("seed", "seed\u200b").getBytes(StandardCharsets.UTF_8)))
                 .hasMessageContaining("U+200B (ZERO WIDTH SPACE)");
     }
 

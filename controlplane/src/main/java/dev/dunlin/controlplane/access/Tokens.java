@@ -35,7 +35,12 @@ public final class Tokens {
                     tokens.add(BLANKS.split(line, -1));
                 } catch (IllegalArgumentException e) {
                     throw new IllegalArgumentException(
-                            "entry " + (tokens.callers.size() + 1) + ": " + e.getMessage() + PlainText.invisibleIn(line), e);
+                            "entry "
+                                    + (tokens.callers.size() + 1)
+                                    + ": "
+                                    + e.getMessage()
+                                    + PlainText.invisibleIn(line),
+                            e);
                 }
             }
         }
@@ -46,9 +51,7 @@ public final class Tokens {
         require(words.length == 3, "write it as ROLE NAME TOKEN");
         Role role = Role.parse(words[0]).orElse(Role.NONE);
         require(role != Role.NONE, "the role must be viewer, operator or admin");
-        require(
-                NAME.matcher(words[1]).matches(),
-                "a name has up to 64 letters, digits and ._@-");
+        require(NAME.matcher(words[1]).matches(), "a name has up to 64 letters, digits and ._@-");
         require(TOKEN.matcher(words[2]).matches(), TOKEN_RULE);
         require(!callers.containsKey(words[2]), "an earlier entry has the same token");
         callers.put(words[2], new Caller(words[1], role));

@@ -70,7 +70,13 @@ public final class PlaceChecks {
         return places.entrySet().stream()
                 .map(place -> {
                     Stop stop = stop(place.getValue());
-                    return new Loss(kind, place.getKey(), place.getValue(), stop.why(), stop.hasAllCopies(), stopsAfterFailovers(place.getValue()));
+                    return new Loss(
+                            kind,
+                            place.getKey(),
+                            place.getValue(),
+                            stop.why(),
+                            stop.hasAllCopies(),
+                            stopsAfterFailovers(place.getValue()));
                 });
     }
 
@@ -80,11 +86,13 @@ public final class PlaceChecks {
         }
         for (ShardDurability shard : ShardDurability.all(snapshot)) {
             if (shard.hasSlots() && gone.containsAll(shard.nodes())) {
-                return new Stop("it has all copies of the shard of " + shard.primary().name(), true);
+                return new Stop(
+                        "it has all copies of the shard of " + shard.primary().name(), true);
             }
             if (shard.nodes().stream().anyMatch(gone::contains)
                     && !new Survivors(snapshot).hasKeepersWithout(shard, gone::contains)) {
-                return new Stop("it has most keepers of the shard of " + shard.primary().name(), false);
+                return new Stop(
+                        "it has most keepers of the shard of " + shard.primary().name(), false);
             }
         }
         return new Stop("", false);

@@ -46,16 +46,27 @@ final class ConnectFailures {
                     "check the port; a control plane is named with --server, not with --seed");
         }
         if (has(error, RedisCommandTimeoutException.class)) {
-            return new NodeException(node, Reason.UNREACHABLE, "it accepts connections, but does not answer", advice(error, tls), Set.of(Fact.HUNG));
+            return new NodeException(
+                    node,
+                    Reason.UNREACHABLE,
+                    "it accepts connections, but does not answer",
+                    advice(error, tls),
+                    Set.of(Fact.HUNG));
         }
-        // The JDK and Netty throw this class for other failures too, so only the system's text tells them apart.
+        // The JDK and Netty throw this class for other failures too, so only the system's text
+        // tells them apart.
         if (has(error, ConnectException.class) && text.contains("Connection refused")) {
             return new NodeException(node, Reason.UNREACHABLE, text, Fact.CONNECTION_REFUSED);
         }
         var replied = NodeException.replied(node, text);
         return replied.reason() == Reason.DENIED
                 ? replied
-                : new NodeException(node, Reason.UNREACHABLE, text, advice(error, tls), NodeException.factsOf(text));
+                : new NodeException(
+                        node,
+                        Reason.UNREACHABLE,
+                        text,
+                        advice(error, tls),
+                        NodeException.factsOf(text));
     }
 
     private static String advice(Throwable error, boolean tls) {

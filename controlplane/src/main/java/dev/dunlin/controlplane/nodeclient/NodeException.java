@@ -105,11 +105,16 @@ public final class NodeException extends Exception {
 
     /// Failures of an atomic slot migration that every attempt would meet, in the words of Redis and Valkey: the target is another
     /// server or denies the commands, or a slot is open.
-    private static final Pattern PERMANENT = Pattern.compile("SYNCSLOTS|syntax error|AUTH|NOPERM|manually");
+    private static final Pattern PERMANENT =
+            Pattern.compile("SYNCSLOTS|syntax error|AUTH|NOPERM|manually");
 
     /// The same in Dunlin's words: the source is another server, or clients write faster than the keys are copied.
     private static final List<Phrase> PERMANENT_PHRASES =
-            List.of(Phrase.ONLY_FROM_OWN_KIND, Phrase.TOO_MANY_CHANGES, Phrase.TIMED_OUT_BEFORE_END, Phrase.TIMED_OUT_AT_LONG_VALUES);
+            List.of(
+                    Phrase.ONLY_FROM_OWN_KIND,
+                    Phrase.TOO_MANY_CHANGES,
+                    Phrase.TIMED_OUT_BEFORE_END,
+                    Phrase.TIMED_OUT_AT_LONG_VALUES);
 
     private static final int KEY_BYTES_SHOWN = 128;
 
@@ -135,11 +140,16 @@ public final class NodeException extends Exception {
     }
 
     static NodeException declaredLost(HostPort node) {
-        return new NodeException(node, Reason.UNREACHABLE, "the cluster was recovered without this node", Fact.DECLARED_LOST);
+        return new NodeException(
+                node,
+                Reason.UNREACHABLE,
+                "the cluster was recovered without this node",
+                Fact.DECLARED_LOST);
     }
 
     public static NodeException replaced(HostPort node) {
-        return new NodeException(node, Reason.UNREACHABLE, "another node has this address now", Fact.REPLACED);
+        return new NodeException(
+                node, Reason.UNREACHABLE, "another node has this address now", Fact.REPLACED);
     }
 
     /// {@return whether the cause of `e` is only that an observer has stopped waiting}
@@ -154,7 +164,11 @@ public final class NodeException extends Exception {
         String safe = quoted < 0 ? text : text.substring(0, quoted);
         Reason reason = reasonOf(withoutKey(safe));
         return new NodeException(
-                node, reason, safe, reason == Reason.DENIED ? adviceWhenDenied(safe) : "", factsOf(safe));
+                node,
+                reason,
+                safe,
+                reason == Reason.DENIED ? adviceWhenDenied(safe) : "",
+                factsOf(safe));
     }
 
     /// {@return the exception for a failed atomic slot migration}
@@ -167,9 +181,11 @@ public final class NodeException extends Exception {
             reason = Reason.KEY_REFUSED;
         } else if (cause.contains("OOM")) {
             reason = Reason.NO_ROOM;
-        } else if (Phrase.SLOW_TARGET_REPLICAS.isIn(cause) || Phrase.FAILED_TARGET_REPLICA.isIn(cause)) {
+        } else if (Phrase.SLOW_TARGET_REPLICAS.isIn(cause)
+                || Phrase.FAILED_TARGET_REPLICA.isIn(cause)) {
             reason = Reason.REPLICA_NOT_IN_SYNC;
-        } else if (PERMANENT.matcher(cause).find() || PERMANENT_PHRASES.stream().anyMatch(phrase -> phrase.isIn(cause))) {
+        } else if (PERMANENT.matcher(cause).find()
+                || PERMANENT_PHRASES.stream().anyMatch(phrase -> phrase.isIn(cause))) {
             reason = Reason.OTHER;
         } else {
             reason = Reason.MIGRATION_INTERRUPTED;
@@ -180,18 +196,21 @@ public final class NodeException extends Exception {
     static Set<Fact> factsOf(String reply) {
         String text = withoutKey(reply);
         return Stream.of(Fact.values())
-                .filter(fact -> switch (fact) {
-                    case HUNG, CONNECTION_REFUSED, DECLARED_LOST, REPLACED -> false;
-                    case BUSY_SCRIPT -> text.contains("only call SCRIPT KILL");
-                    case BUSY_FUNCTION -> text.contains("only call FUNCTION KILL");
-                    // The second is how Redis 5 says it.
-                    case WRONG_PASSWORD -> text.contains("WRONGPASS") || text.contains("ERR invalid password");
-                    case NO_PASSWORD_SET -> NodeLogin.isNotNeeded(text);
-                    case NO_PERMISSION -> text.contains("NOPERM");
-                    case NO_DATA_SET -> Phrase.NO_DATA_SET.isIn(text);
-                    case TARGET_NOT_REACHED -> text.contains("connecting");
-                    case NAMES_KEY -> Phrase.KEY.isIn(reply);
-                })
+                .filter(fact ->
+                        switch (fact) {
+                            case HUNG, CONNECTION_REFUSED, DECLARED_LOST, REPLACED -> false;
+                            case BUSY_SCRIPT -> text.contains("only call SCRIPT KILL");
+                            case BUSY_FUNCTION -> text.contains("only call FUNCTION KILL");
+                            // The second is how Redis 5 says it.
+                            case WRONG_PASSWORD ->
+                                    text.contains("WRONGPASS")
+                                            || text.contains("ERR invalid password");
+                            case NO_PASSWORD_SET -> NodeLogin.isNotNeeded(text);
+                            case NO_PERMISSION -> text.contains("NOPERM");
+                            case NO_DATA_SET -> Phrase.NO_DATA_SET.isIn(text);
+                            case TARGET_NOT_REACHED -> text.contains("connecting");
+                            case NAMES_KEY -> Phrase.KEY.isIn(reply);
+                        })
                 .collect(Collectors.toUnmodifiableSet());
     }
 
@@ -204,18 +223,24 @@ public final class NodeException extends Exception {
     /// {@return whether a transfer broke off at the key that the text names} A server closes the connection if a request is too long.
     public boolean suspectsKey() {
         return (reason == Reason.IO_ERROR || reason == Reason.MIGRATION_INTERRUPTED)
-                && shows(Fact.NAMES_KEY) && !shows(Fact.TARGET_NOT_REACHED);
+                && shows(Fact.NAMES_KEY)
+                && !shows(Fact.TARGET_NOT_REACHED);
     }
 
     /// {@return the same failure with a longer text, and with this advice unless it has its own}
     NodeException adding(String more, String otherwise) {
         return new NodeException(
-                node, reason, text().substring((node + ": ").length()) + more, adviceOr(otherwise), facts);
+                node,
+                reason,
+                text().substring((node + ": ").length()) + more,
+                adviceOr(otherwise),
+                facts);
     }
 
     /// {@return the same failure, for a caller that knows more about its reason}
     public NodeException as(Reason other) {
-        return new NodeException(node, other, text().substring((node + ": ").length()), advice, facts);
+        return new NodeException(
+                node, other, text().substring((node + ": ").length()), advice, facts);
     }
 
     /// {@return the same failure, with the name of the key that was sent}
@@ -228,7 +253,8 @@ public final class NodeException extends Exception {
                 reason,
                 withoutKey(text()).substring((node + ": ").length()) + Phrase.KEY + name + "')",
                 advice,
-                Stream.concat(facts.stream(), Stream.of(Fact.NAMES_KEY)).collect(Collectors.toUnmodifiableSet()));
+                Stream.concat(facts.stream(), Stream.of(Fact.NAMES_KEY))
+                        .collect(Collectors.toUnmodifiableSet()));
     }
 
     private static String adviceWhenDenied(String text) {
@@ -332,9 +358,7 @@ public final class NodeException extends Exception {
 
     /// {@return whether a connection to the node was open, but no answer came}
     public boolean isHung() {
-        return reason == Reason.TIMEOUT
-                || reason == Reason.LATE
-                || shows(Fact.HUNG);
+        return reason == Reason.TIMEOUT || reason == Reason.LATE || shows(Fact.HUNG);
     }
 
     /// {@return the message, or the same words for every node if the user lacks a right}

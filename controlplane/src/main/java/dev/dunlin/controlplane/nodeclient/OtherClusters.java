@@ -45,10 +45,7 @@ final class OtherClusters {
             if (report instanceof Report.Answered answer
                     && answer.view().stream().noneMatch(node -> node.id().equals(seed))
                     && isOfAnother(answer, ours, members)) {
-                result.put(
-                        address,
-                        new Report.Silent(
-                                NodeException.replaced(address)));
+                result.put(address, new Report.Silent(NodeException.replaced(address)));
             }
         });
         return result;

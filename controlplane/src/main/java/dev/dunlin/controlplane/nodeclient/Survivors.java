@@ -92,14 +92,11 @@ public record Survivors(ClusterSnapshot snapshot) {
 
     /// {@return whether a node that knows no other has started at a member's address}
     public boolean isReplaced(ClusterNode node) {
-        return isSilentBecause(node, Fact.REPLACED)
-                || snapshot.emptyNodeAt(node).isPresent();
+        return isSilentBecause(node, Fact.REPLACED) || snapshot.emptyNodeAt(node).isPresent();
     }
 
     private boolean isSilentBecause(ClusterNode node, Fact fact) {
-        return snapshot.silence(node.address())
-                .filter(failure -> failure.shows(fact))
-                .isPresent();
+        return snapshot.silence(node.address()).filter(failure -> failure.shows(fact)).isPresent();
     }
 
     /// {@return whether a silent member may still run, behind a broken network} Only a refused connection shows that it does not.

@@ -247,7 +247,8 @@ public final class Reconciler implements AutoCloseable {
     }
 
     private void watch(Workflow.Status running) throws Refused, IOException, NodeException {
-        if (running.order().isOwn() && !running.reason().equals(reason())
+        if (running.order().isOwn()
+                && !running.reason().equals(reason())
                 && running.state() == Workflow.State.RUNNING) {
             report(false, "Cancelled", "no longer wanted: " + running.plan().kind());
             runner.cancel(running.id());

@@ -53,7 +53,11 @@ class OutageAdviceTest {
     }
 
     private static NodeException refused(HostPort node) {
-        return new NodeException(node, NodeException.Reason.UNREACHABLE, "connection refused", NodeException.Fact.CONNECTION_REFUSED);
+        return new NodeException(
+                node,
+                NodeException.Reason.UNREACHABLE,
+                "connection refused",
+                NodeException.Fact.CONNECTION_REFUSED);
     }
 
     private static NodeException timedOut(HostPort node) {
@@ -120,8 +124,7 @@ class OutageAdviceTest {
                     reason == null
                             ? new Report.Answered(
                                     view(node), info(node), Map.of("cluster_state", "ok"))
-                            : new Report.Silent(
-                                    reason.apply(address)));
+                            : new Report.Silent(reason.apply(address)));
         }
         return new ClusterSnapshot(new Topology(view(0)), reports);
     }
@@ -403,7 +406,8 @@ class OutageAdviceTest {
     @Test
     void givenANodeWithAnotherPassword_whenRecovered_thenTheRefusalNamesThePassword() {
         noticed = false;
-        down.put(1, node -> NodeException.replied(node, "WRONGPASS invalid username-password pair"));
+        down.put(
+                1, node -> NodeException.replied(node, "WRONGPASS invalid username-password pair"));
 
         assertThat(refusal(Recover.Missing.REFUSE).nextCommand()).contains("--password-file");
     }

@@ -64,8 +64,11 @@ class ConnectFailuresTest {
 
         assertThat(
                         Stream.of("Connection refused", "connection timed out: refused.example")
-                                .map(text -> ConnectFailures.explain(node, new ConnectException(text), false))
-                                .map(failure -> failure.shows(NodeException.Fact.CONNECTION_REFUSED)))
+                                .map(text ->
+                                        ConnectFailures.explain(
+                                                node, new ConnectException(text), false))
+                                .map(failure ->
+                                        failure.shows(NodeException.Fact.CONNECTION_REFUSED)))
                 .containsExactly(true, false);
     }
 }

@@ -81,13 +81,16 @@ class ReconcilerTest {
     }
 
     @Test
-    void givenAUsersReasonLikeTheReconcilers_whenItsWorkflowRuns_thenItIsNotCancelled() throws Exception {
+    void givenAUsersReasonLikeTheReconcilers_whenItsWorkflowRuns_thenItIsNotCancelled()
+            throws Exception {
         keep(layout(3, 1));
 
         try (var kept = new Kept(layout(3, 1), Fault.NONE, 0)) {
             kept.client.afterMigrate = kept.reconciler::turn;
             kept.client.afterMigrateSlots = kept.reconciler::turn;
-            var plan = kept.harness.changes.reshard(List.of(), node(0, 0).address.toString(), 200, SlotSet.EMPTY);
+            var plan =
+                    kept.harness.changes.reshard(
+                            List.of(), node(0, 0).address.toString(), 200, SlotSet.EMPTY);
 
             assertThat(kept.harness.run(plan, "keep the hot shard small").state())
                     .isEqualTo(Workflow.State.SUCCEEDED);

@@ -71,10 +71,10 @@ public final class FakeNodeClient implements NodeClient {
     volatile @Nullable String oversizedKey;
 
     /// Happens once, after the next MIGRATE.
-    public Runnable afterMigrate =  () -> {};
+    public Runnable afterMigrate = () -> {};
 
     /// Happens when an atomic migration has begun.
-    public Runnable afterMigrateSlots =  () -> {};
+    public Runnable afterMigrateSlots = () -> {};
 
     /// A client whose calls all succeed.
     public FakeNodeClient(FakeCluster cluster) {
@@ -154,11 +154,19 @@ public final class FakeNodeClient implements NodeClient {
             throw new NodeException(address, Reason.TIMEOUT, "no answer in 5000 ms");
         }
         if (node == null || !node.up || (now && fault == Fault.FAIL_BEFORE)) {
-            throw new NodeException(address, Reason.UNREACHABLE, "Connection refused", NodeException.Fact.CONNECTION_REFUSED);
+            throw new NodeException(
+                    address,
+                    Reason.UNREACHABLE,
+                    "Connection refused",
+                    NodeException.Fact.CONNECTION_REFUSED);
         }
         if (node.refusals > 0) {
             node.refusals--;
-            throw new NodeException(address, Reason.UNREACHABLE, "Connection refused", NodeException.Fact.CONNECTION_REFUSED);
+            throw new NodeException(
+                    address,
+                    Reason.UNREACHABLE,
+                    "Connection refused",
+                    NodeException.Fact.CONNECTION_REFUSED);
         }
         T result = command.run(node);
         if (now && fault == Fault.CRASH_AFTER) {

@@ -93,7 +93,9 @@ public final class Harness implements AutoCloseable {
     }
 
     public Workflow.Status run(Plan plan, String reason) throws Refused, InterruptedException {
-        return await(changes.start(plan, new Order("", reason, "a user", 0, BackoffLimits.DEFAULT, false)));
+        return await(
+                changes.start(
+                        plan, new Order("", reason, "a user", 0, BackoffLimits.DEFAULT, false)));
     }
 
     /// The same for a plan that must succeed.

@@ -28,7 +28,12 @@ class ArchitectureTest {
                     .dependOnClassesThat(
                             resideInAnyPackage("dev.dunlin..", "io.netty.channel..", "org.slf4j..")
                                     .and(not(resideInAnyPackage(ROOT + "..")))
-                                    .and(not(belongToAnyOf(Invariant.class, Advice.class, Escapes.class))))
+                                    .and(
+                                            not(
+                                                    belongToAnyOf(
+                                                            Invariant.class,
+                                                            Advice.class,
+                                                            Escapes.class))))
                     .because("tools read and write these formats without a node");
 
     @ArchTest

@@ -54,7 +54,9 @@ final class Declarations {
             }
             if (!words.getFirst().equals("user") || words.size() < 2) {
                 throw new IOException(
-                        place + " should start with user keyword followed by the username" + invisibleIn(words));
+                        place
+                                + " should start with user keyword followed by the username"
+                                + invisibleIn(words));
             }
             if (all.declared.containsKey(words.get(1))) {
                 throw new IOException(
@@ -79,7 +81,8 @@ final class Declarations {
             heapBytes += name.length() + rights.heapBytes();
             users.requireRoom(heapBytes);
         } catch (RuleException e) {
-            findings.error(new IOException(place + ": " + e.withoutSecrets() + invisibleIn(words), e));
+            findings.error(
+                    new IOException(place + ": " + e.withoutSecrets() + invisibleIn(words), e));
         }
         List<String> unused =
                 words.stream()

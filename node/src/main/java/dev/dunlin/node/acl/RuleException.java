@@ -4,7 +4,7 @@ package dev.dunlin.node.acl;
 /// A rule that cannot be applied. The message is Redis's reason and has no password in it.
 public final class RuleException extends Exception {
     static final String SYNTAX = "Syntax error";
-    
+
     private final String rule;
 
     /// Whether the rule names a command or a category, and so has no password in it.
@@ -38,9 +38,7 @@ public final class RuleException extends Exception {
 
     /// {@return the problem as a log may show it}
     String withoutSecrets() {
-        return isUnknownName
-                ? "Error in applying operation '" + rule + "': " + reason()
-                : reason();
+        return isUnknownName ? "Error in applying operation '" + rule + "': " + reason() : reason();
     }
 
     String reason() {

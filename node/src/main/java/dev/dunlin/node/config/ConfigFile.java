@@ -62,7 +62,8 @@ public final class ConfigFile {
         try {
             return PlainText.raw(input);
         } catch (IOException e) {
-            throw new ConfigException("Fatal error, can't read the configuration from stdin: " + e.getMessage());
+            throw new ConfigException(
+                    "Fatal error, can't read the configuration from stdin: " + e.getMessage());
         }
     }
 

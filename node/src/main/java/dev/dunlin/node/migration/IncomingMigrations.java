@@ -65,7 +65,9 @@ final class IncomingMigrations {
                     "ERR Slot is already being imported on the target by a different migration");
     static final RespError SLOW_REPLICAS =
             RespError.of(
-                    "ERR " + Phrase.SLOW_TARGET_REPLICAS + " do not keep up, or are not connected to it");
+                    "ERR "
+                            + Phrase.SLOW_TARGET_REPLICAS
+                            + " do not keep up, or are not connected to it");
     static final RespError TOO_LATE =
             RespError.of("ERR The target node was asked too late to take the slots");
 
@@ -184,7 +186,8 @@ final class IncomingMigrations {
                     RespError.of(
                             "ERR Replica "
                                     + failed.id()
-                                    + Phrase.FAILED_TARGET_REPLICA + ", and could be elected without the migrated keys."
+                                    + Phrase.FAILED_TARGET_REPLICA
+                                    + ", and could be elected without the migrated keys."
                                     + " Start it, or remove it with clusterctl remove-node or CLUSTER FORGET"));
         }
     }

@@ -178,7 +178,8 @@ final class OutgoingKeys {
             case OUTDATED -> {
                 if (ref != CommandContext.MISSING) {
                     fail(
-                            "The value has changed while it was sent" + Phrase.TRY_AGAIN
+                            "The value has changed while it was sent"
+                                    + Phrase.TRY_AGAIN
                                     + TargetLimit.naming(key.name()));
                 }
                 awaited = SliceStep.ABORT;

@@ -22,7 +22,8 @@ record TargetLimit(RequestLimit request) {
 
     /// {@return why a key cannot migrate that this limit does not allow, or that no buffer can take}
     String refusal(KeyName key) {
-        return Phrase.VALUE_TOO_LONG + "; split it or delete it"
+        return Phrase.VALUE_TOO_LONG
+                + "; split it or delete it"
                 + (takesSlices() ? ", or " + request.advice() : "")
                 + naming(key);
     }

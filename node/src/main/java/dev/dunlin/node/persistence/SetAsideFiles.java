@@ -189,7 +189,8 @@ public final class SetAsideFiles implements SetAsideStore.Owner {
         }
         tidyOnce();
         if (tasks.size() >= TASKS_MAX) {
-            loop.submit(() -> onProblem.accept("too many requests wait for the disk" + Phrase.TRY_AGAIN));
+            loop.submit(() ->
+                    onProblem.accept("too many requests wait for the disk" + Phrase.TRY_AGAIN));
             return;
         }
         SetAsideStore store = store();

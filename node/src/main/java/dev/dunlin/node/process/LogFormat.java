@@ -92,6 +92,8 @@ record LogFormat(String layout, String timestamps) {
 
     private static String shortened(String text) {
         int more = text.length() - TEXT_CHARS_MAX;
-        return more <= 0 ? text : text.substring(0, TEXT_CHARS_MAX) + "... (" + more + " more characters)";
+        return more <= 0
+                ? text
+                : text.substring(0, TEXT_CHARS_MAX) + "... (" + more + " more characters)";
     }
 }

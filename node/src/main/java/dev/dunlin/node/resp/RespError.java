@@ -136,8 +136,7 @@ public final class RespError {
     public static final RespError NO_REPLICAS = of("NOREPLICAS Not enough good replicas to write.");
     public static final RespError CROSS_SLOT =
             of("CROSSSLOT Keys in request don't hash to the same slot");
-    public static final RespError STANDBY =
-            of("READONLY You can't write " + Phrase.STANDBY + ".");
+    public static final RespError STANDBY = of("READONLY You can't write " + Phrase.STANDBY + ".");
     public static final RespError NO_ROLE =
             of(
                     "READONLY " + Phrase.NO_ROLE + " yet. Start its follower, and see "

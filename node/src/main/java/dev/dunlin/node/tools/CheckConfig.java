@@ -86,9 +86,11 @@ public final class CheckConfig {
 
     /// A file that is missing or protected is no error, because a configuration is often checked before its secrets are installed.
     private static void checkSecretFiles(Settings settings, List<String> errors) {
-        var passwordFiles = List.of(AccessDirectives.REQUIRE_PASS_FILE, AccessDirectives.MASTER_AUTH_FILE);
+        var passwordFiles =
+                List.of(AccessDirectives.REQUIRE_PASS_FILE, AccessDirectives.MASTER_AUTH_FILE);
         for (Setting<String> directive :
-                Stream.concat(passwordFiles.stream(), NetworkDirectives.SHARED_FILES.stream()).toList()) {
+                Stream.concat(passwordFiles.stream(), NetworkDirectives.SHARED_FILES.stream())
+                        .toList()) {
             Path file = NetworkDirectives.path(settings, directive);
             if (file == null || !Files.isRegularFile(file) || !Files.isReadable(file)) {
                 continue;

@@ -65,7 +65,7 @@ public final class ConfigTarget implements FuzzTarget {
             text = "";
         }
         return List.of(
- !text.isEmpty() && redisConf(text),
+                        !text.isEmpty() && redisConf(text),
                         aclFile(text),
                         nodesConf(new String(input, UTF_8)),
                         stored(Samples.text(input)))

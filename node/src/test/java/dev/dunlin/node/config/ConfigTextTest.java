@@ -33,7 +33,8 @@ class ConfigTextTest {
 
     @ParameterizedTest
     @CsvSource({"'', LF", "'', CRLF", "mark, LF", "mark, CRLF"})
-    void givenAMarkOrCrLf_whenLoadedAndRewritten_thenTheValuesAreTheSame(String mark, String end) throws Exception {
+    void givenAMarkOrCrLf_whenLoadedAndRewritten_thenTheValuesAreTheSame(String mark, String end)
+            throws Exception {
         String text =
                 (mark.isEmpty() ? "" : "\uFEFF")
                         + "# Größe\n\n\nport 7001\n  \nrequirepass \"pass wörd\"\nsave 60 1\nsave 5 9\n";
@@ -64,12 +65,18 @@ class ConfigTextTest {
         Path outer = Files.writeString(dir.resolve("redis.conf"), "include " + file + "\n");
 
         for (String name : List.of(file.toString(), outer.toString(), "-")) {
-            assertThatThrownBy(() -> CommandLine.parse(List.of(name), new ByteArrayInputStream(bytes)))
+            assertThatThrownBy(
+                            () -> CommandLine.parse(List.of(name), new ByteArrayInputStream(bytes)))
                     .hasMessageContaining(cause);
             assertThat(check(name, bytes)).startsWith("error: ").contains(cause);
         }
         for (String directive :
-                List.of("aclfile", "requirepass-file", "masterauth-file", "cluster-bus-secret-file", "tls-key-file")) {
+                List.of(
+                        "aclfile",
+                        "requirepass-file",
+                        "masterauth-file",
+                        "cluster-bus-secret-file",
+                        "tls-key-file")) {
             assertThat(check("-", (directive + " " + file).getBytes(UTF_8)))
                     .startsWith("error: ")
                     .contains(cause);
@@ -83,8 +90,8 @@ class ConfigTextTest {
         "aclfile, user_ann on >hidden",
         "aclfile, user ann on_>hidden"
     })
-    void givenANonBreakingSpace_whenChecked_thenTheErrorNamesItAndNoPassword(String directive, String line)
-            throws Exception {
+    void givenANonBreakingSpace_whenChecked_thenTheErrorNamesItAndNoPassword(
+            String directive, String line) throws Exception {
         Path file = Files.writeString(dir.resolve("pasted"), line.replace('_', '\u00a0'));
 
         assertThat(check("-", (directive + " " + file).getBytes(UTF_8)))
@@ -96,7 +103,9 @@ class ConfigTextTest {
     void givenANonBreakingSpaceBeforeAPassword_whenLoaded_thenTheLineIsRedacted() throws Exception {
         Path file = Files.writeString(dir.resolve("redis.conf"), "requirepass\u00a0hidden\n");
 
-        assertThatThrownBy(() -> load(file)).hasMessageContaining("U+00A0").hasMessageNotContaining("hidden");
+        assertThatThrownBy(() -> load(file))
+                .hasMessageContaining("U+00A0")
+                .hasMessageNotContaining("hidden");
     }
 
     private static String check(String name, byte[] input) {

@@ -50,7 +50,8 @@ public final class FirstSlots {
         }
         ShardRecord record = terms.changeable();
         if (record == null || !record.lossless() || core.recovering || !lease.held()) {
-            return CommandResult.error("This primary cannot change its record now" + Phrase.TRY_AGAIN);
+            return CommandResult.error(
+                    "This primary cannot change its record now" + Phrase.TRY_AGAIN);
         }
         core.info("taking first slots slots=" + slots);
         terms.propose(record.withSlots(slots, List.of()));

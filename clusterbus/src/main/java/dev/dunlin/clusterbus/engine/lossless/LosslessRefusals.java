@@ -81,13 +81,17 @@ public final class LosslessRefusals {
 
     private static CommandResult needed(NodeId node, ShardRecord record) {
         return new CommandResult.Refused(
-"ERR Node " + node + " is a "
+                "ERR Node "
+                        + node
+                        + " is a "
                         + (record.hasMember(node) ? "member" : "keeper")
                         + " of the lossless shard of "
                         + record.primary()
                         + ". Send CLUSTER DURABILITY RELEASE "
                         + node
-                        + " to that primary" + Phrase.THEN_TRY_AGAIN, true);
+                        + " to that primary"
+                        + Phrase.THEN_TRY_AGAIN,
+                true);
     }
 
     private static @Nullable CommandResult replicate(@Nullable Node primary, Core core) {
@@ -108,7 +112,8 @@ public final class LosslessRefusals {
         }
         return core.records.isExcluded()
                 ? CommandResult.error(
-                        Phrase.NOT_IN_SYNC_SET + ". Wait until it has joined, or use CLUSTER DURABILITY ACCEPT-LOSS")
+                        Phrase.NOT_IN_SYNC_SET
+                                + ". Wait until it has joined, or use CLUSTER DURABILITY ACCEPT-LOSS")
                 : null;
     }
 }

@@ -49,7 +49,8 @@ public final class ModeSwitch {
             return CommandResult.error("This node is a replica. " + Phrase.SEND_TO_PRIMARY);
         }
         if (core.recovering || !lease.held() || (held == null && core.records.mine() != null)) {
-            return CommandResult.error("This primary does not serve at the moment" + Phrase.TRY_AGAIN);
+            return CommandResult.error(
+                    "This primary does not serve at the moment" + Phrase.TRY_AGAIN);
         }
         if (!command.lossless() && held != null && isMigrating(held)) {
             return CommandResult.error("A slot migration is not finished yet" + Phrase.TRY_AGAIN);

@@ -18,11 +18,7 @@ public record Order(
     /// {@return an order that the control plane gives itself}
     public static Order own(String requestId, String reason, int slotsPerSecondMax) {
         return new Order(
-                requestId,
-                reason, OWN_CALLER,
-                slotsPerSecondMax,
-                BackoffLimits.DEFAULT,
-                false);
+                requestId, reason, OWN_CALLER, slotsPerSecondMax, BackoffLimits.DEFAULT, false);
     }
 
     /// {@return whether no user has given it}

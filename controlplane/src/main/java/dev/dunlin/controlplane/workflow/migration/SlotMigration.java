@@ -179,9 +179,7 @@ public final class SlotMigration {
                 } else if (!slots.unmoved().isEmpty()) {
                     // An earlier migration that was unfinished may have caused the refusal.
                     failures.failed(
-                            waited && e.reason() == Reason.OTHER
-                                    ? e.as(Reason.TRY_AGAIN)
-                                    : e,
+                            waited && e.reason() == Reason.OTHER ? e.as(Reason.TRY_AGAIN) : e,
                             slots.unmoved().next(0));
                 }
             }

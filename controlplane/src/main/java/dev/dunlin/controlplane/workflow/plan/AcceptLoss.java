@@ -66,7 +66,9 @@ public final class AcceptLoss {
                                 + shard.primary().slots()
                                 + ": acknowledged writes that "
                                 + node.name()
-                                + " does not have" + Phrase.ARE_LOST + " for good; the other nodes of its shard will discard them when they return")
+                                + " does not have"
+                                + Phrase.ARE_LOST
+                                + " for good; the other nodes of its shard will discard them when they return")
                 .withWarnings(warnings)
                 .withCopies(Recover.copiesOf(survivors, shard, node));
     }
@@ -82,7 +84,9 @@ public final class AcceptLoss {
                                 .map(loss ->
                                         "slots "
                                                 + loss.slots()
-                                                + ": the writes that a restart has dropped" + Phrase.ARE_LOST + " for good. "
+                                                + ": the writes that a restart has dropped"
+                                                + Phrase.ARE_LOST
+                                                + " for good. "
                                                 + node.name()
                                                 + " "
                                                 + loss.text())
@@ -115,7 +119,9 @@ public final class AcceptLoss {
                         + shard.primary().slots()
                         + ": all data of "
                         + shard.primary().slots().count()
-                        + " slots" + Phrase.IS_LOST + " for good");
+                        + " slots"
+                        + Phrase.IS_LOST
+                        + " for good");
     }
 
     private static void requireStopped(

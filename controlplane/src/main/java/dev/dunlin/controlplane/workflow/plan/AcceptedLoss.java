@@ -12,7 +12,9 @@ import java.util.stream.Stream;
 /// A plan keeps it as a warning, so that the record has the words that were confirmed, and 1.3.0 can read the journal.
 public record AcceptedLoss(SlotSet slots, String text) {
     private static final Pattern WARNING =
-            Pattern.compile("^slots ([-0-9 ]+): (.*(?:%s|%s|%s)\\b.*)".formatted(Phrase.IS_LOST, Phrase.ARE_LOST, Phrase.MAY_BE_LOST));
+            Pattern.compile(
+                    "^slots ([-0-9 ]+): (.*(?:%s|%s|%s)\\b.*)"
+                            .formatted(Phrase.IS_LOST, Phrase.ARE_LOST, Phrase.MAY_BE_LOST));
 
     public static List<AcceptedLoss> of(Plan plan) {
         Stream<AcceptedLoss> warned =

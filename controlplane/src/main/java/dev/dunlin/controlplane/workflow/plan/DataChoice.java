@@ -113,7 +113,9 @@ final class DataChoice {
                 Advice.of(
                         "slots "
                                 + slots
-                                + ": the keys that were not loaded yet" + Phrase.ARE_LOST + ". These slots go on with "
+                                + ": the keys that were not loaded yet"
+                                + Phrase.ARE_LOST
+                                + ". These slots go on with "
                                 + (keys == null
                                         ? "an unknown number of keys"
                                         : keys + (keys == 1 ? " key" : " keys"))
@@ -183,7 +185,9 @@ final class DataChoice {
                     found,
                     "acknowledged writes that "
                             + leader.name()
-                            + " does not have" + Phrase.ARE_LOST + ". "
+                            + " does not have"
+                            + Phrase.ARE_LOST
+                            + ". "
                             + Objects.requireNonNull(found.survivor()).text()
                             + " has restarted, so its data is as old as its files"
                             + lastSize(found));
@@ -195,7 +199,8 @@ final class DataChoice {
                     found,
                     "acknowledged writes that "
                             + leader.name()
-                            + " does not have" + Phrase.ARE_LOST
+                            + " does not have"
+                            + Phrase.ARE_LOST
                             + (farBehind
                                     ? ". "
                                             + Objects.requireNonNull(found.survivor()).text()
@@ -205,7 +210,9 @@ final class DataChoice {
         } else if (survivors.lacksKeepers(shard) && !leader.isPrimary()) {
             warn(
                     found,
-                    "acknowledged writes" + Phrase.MAY_BE_LOST + ". "
+                    "acknowledged writes"
+                            + Phrase.MAY_BE_LOST
+                            + ". "
                             + Optional.ofNullable(found.survivor())
                                     .filter(copy -> copy.place().equals(leader.name()))
                                     .map(Copy::text)

@@ -58,7 +58,8 @@ final class WarmUpWait {
                             (cold.size() == 1
                                             ? cold.getFirst() + " is"
                                             : cold.size() + " nodes are")
-                                    + Phrase.WARMING_UP + " ("
+                                    + Phrase.WARMING_UP
+                                    + " ("
                                     + seconds
                                     + " s)");
             context.pause(POLL);

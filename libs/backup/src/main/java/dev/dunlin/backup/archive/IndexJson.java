@@ -57,7 +57,8 @@ final class IndexJson {
             return JSON.treeToValue(root, ArchiveIndex.class);
         } catch (JsonMappingException e) {
             String field = e.getPath().isEmpty() ? null : e.getPath().getFirst().getFieldName();
-            throw new IllegalArgumentException("its index has no valid " + Objects.toString(field, "content"), e);
+            throw new IllegalArgumentException(
+                    "its index has no valid " + Objects.toString(field, "content"), e);
         }
     }
 }

@@ -113,7 +113,10 @@ final class SettleRules {
             return Optional.of(
                     tolerated.isEmpty()
                             ? new Verdict(
-                                    Outcome.UNDECIDED, found.aspects, settled ? LAGGING : CHANGING, settled)
+                                    Outcome.UNDECIDED,
+                                    found.aspects,
+                                    settled ? LAGGING : CHANGING,
+                                    settled)
                             : new Verdict(Outcome.TOLERATED, tolerated, ""));
         }
         pauseMs =

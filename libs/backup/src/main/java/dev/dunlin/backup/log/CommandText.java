@@ -35,7 +35,9 @@ public final class CommandText {
     /// {@return the beginning of a word in double quotes, with the escapes that redis-cli reads}
     public static String escaped(byte[] word, int bytesMax) {
         String start = new String(word, 0, Math.min(word.length, bytesMax), ISO_8859_1);
-        return '"' + Escapes.hex(Escapes.quotes(start), Escapes::isBeyondAscii) + (word.length > bytesMax ? "\"..." : "\"");
+        return '"'
+                + Escapes.hex(Escapes.quotes(start), Escapes::isBeyondAscii)
+                + (word.length > bytesMax ? "\"..." : "\"");
     }
 
     /// {@return the name and the first argument, for a message}

@@ -45,7 +45,8 @@ record FollowerPages(
         Gauge states = gauge(page, "state", "1 for the state of the follower.", "state");
         Stream.of(ServiceReport.State.values())
                 .filter(ServiceReport.State::isRunning)
-                .forEach(state -> states.labelValues(state.word()).set(state == now.state() ? 1 : 0));
+                .forEach(state ->
+                        states.labelValues(state.word()).set(state == now.state() ? 1 : 0));
         Gauge problems = gauge(page, "problems", "Lasting problems.", "kind");
         Stream.of(Problem.Kind.values()).forEach(kind -> problems.initLabelValues(kind.word()));
         now.problems().forEach(each -> problems.labelValues(each.kind().word()).inc());
@@ -59,13 +60,23 @@ record FollowerPages(
         long untilSeconds = now.untilMs() / 1000;
         gauge(page, "position_timestamp_seconds", "Up to when this process has copied all writes.")
                 .set((double) untilSeconds);
-        Gauge delivered = gauge(page, "report_delivered", "Whether a node has taken the last report.", "side");
+        Gauge delivered =
+                gauge(
+                        page,
+                        "report_delivered",
+                        "Whether a node has taken the last report.",
+                        "side");
         Gauge expiry =
-                gauge(page, "certificate_expiry_timestamp_seconds", "When the client certificate in use expires.", "side");
+                gauge(
+                        page,
+                        "certificate_expiry_timestamp_seconds",
+                        "When the client certificate in use expires.",
+                        "side");
         for (Reporter each : reporters) {
             delivered.labelValues(each.name()).set(each.isDelivered() ? 1 : 0);
             each.certificateExpiry()
-                    .ifPresent(time -> expiry.labelValues(each.name()).set((double) time.getEpochSecond()));
+                    .ifPresent(time ->
+                            expiry.labelValues(each.name()).set((double) time.getEpochSecond()));
         }
         var text = new ByteArrayOutputStream();
         PrometheusTextFormatWriter.create().write(text, page.scrape());

@@ -47,12 +47,14 @@ public record Passwords(List<String> all) {
 
     /// Same as [#readNew], for a user. The manual promises that this file may also be UTF-16 with a byte order mark.
     public static Passwords readOfUser(Path file, Consumer<String> notes) throws IOException {
-        return of(file, SmallFile.lines(file, Passwords::decodeOfUser)).withoutComments(file, notes);
+        return of(file, SmallFile.lines(file, Passwords::decodeOfUser))
+                .withoutComments(file, notes);
     }
 
     private static String decodeOfUser(byte[] bytes) throws IOException {
         boolean marked = bytes.length > 1 && (bytes[0] & bytes[1] & 0xfe) == 0xfe;
-        return PlainText.decode(PlainText.raw(marked ? new String(bytes, UTF_16).getBytes(UTF_8) : bytes));
+        return PlainText.decode(
+                PlainText.raw(marked ? new String(bytes, UTF_16).getBytes(UTF_8) : bytes));
     }
 
     private Passwords withoutComments(Path file, Consumer<String> notes) throws IOException {

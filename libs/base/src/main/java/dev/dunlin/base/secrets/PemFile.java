@@ -32,7 +32,11 @@ final class PemFile {
             }
         } catch (IOException | DecoderException e) {
             throw new IOException(
-                    file + " is cut off or damaged: " + e.getMessage() + PlainText.invisibleIn(text), e);
+                    file
+                            + " is cut off or damaged: "
+                            + e.getMessage()
+                            + PlainText.invisibleIn(text),
+                    e);
         }
         if (blocks.isEmpty()) {
             // The reader skips a block whose first line it does not recognize.

@@ -95,7 +95,8 @@ class TlsFilesTest {
 
         Files.writeString(file, both.replace("\n", "\r\n"));
         assertThat(load("both", "both", "")).isEqualTo(load("a.crt", "a.key", ""));
-        Files.writeString(file, both.replace("\uFEFF", "f\u00fcr a\n"), StandardCharsets.ISO_8859_1);
+        Files.writeString(
+                file, both.replace("\uFEFF", "f\u00fcr a\n"), StandardCharsets.ISO_8859_1);
         assertThat(load("both", "both", "")).isEqualTo(load("a.crt", "a.key", ""));
 
         Files.writeString(file, both, StandardCharsets.UTF_16LE);

@@ -47,6 +47,8 @@ public record Unsupported(String what, String nextStep) {
 
     static String quoted(byte[] key) {
         String start = new String(key, 0, Math.min(key.length, KEY_BYTES_SHOWN), ISO_8859_1);
-        return "'" + Escapes.hex(start, Escapes::isBeyondAscii) + (key.length > KEY_BYTES_SHOWN ? "...'" : "'");
+        return "'"
+                + Escapes.hex(start, Escapes::isBeyondAscii)
+                + (key.length > KEY_BYTES_SHOWN ? "...'" : "'");
     }
 }

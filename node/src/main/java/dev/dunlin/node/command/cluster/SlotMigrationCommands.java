@@ -34,7 +34,9 @@ import java.util.stream.Stream;
 final class SlotMigrationCommands {
     private static final RespError OF_ANOTHER_SERVER =
             RespError.of(
-                    "ERR This node takes whole slots only from nodes " + Phrase.ONLY_FROM_OWN_KIND + "; move their keys"
+                    "ERR This node takes whole slots only from nodes "
+                            + Phrase.ONLY_FROM_OWN_KIND
+                            + "; move their keys"
                             + " with MIGRATE");
 
     private SlotMigrationCommands() {}

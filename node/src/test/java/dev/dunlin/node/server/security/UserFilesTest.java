@@ -101,7 +101,8 @@ class UserFilesTest {
     }
 
     @Test
-    void givenAnAclFileFromWindows_whenItIsLoadedAndSaved_thenRedisReadsTheSameUsers() throws Exception {
+    void givenAnAclFileFromWindows_whenItIsLoadedAndSaved_thenRedisReadsTheSameUsers()
+            throws Exception {
         Path file = dir.resolve("users.acl");
         Files.writeString(
                 file,
