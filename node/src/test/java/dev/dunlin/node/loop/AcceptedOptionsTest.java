@@ -55,7 +55,7 @@ class AcceptedOptionsTest {
                                     }
                                 });
         try (var listeners = new Listeners(bootstrap, options::prepare)) {
-            listeners.listen(List.of(InetAddress.getLoopbackAddress()), List.of(0));
+            listeners.listen(List.of("127.0.0.1"), List.of(0));
             for (int wanted : new int[] {300, 50, 0, 70}) {
                 if (seconds.getAndSet(wanted) != wanted) {
                     loop.submit(listeners::prepareAgain).sync();
