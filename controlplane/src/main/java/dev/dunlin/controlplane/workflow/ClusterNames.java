@@ -3,7 +3,6 @@ package dev.dunlin.controlplane.workflow;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
