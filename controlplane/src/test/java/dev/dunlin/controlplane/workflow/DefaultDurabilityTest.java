@@ -74,7 +74,7 @@ class DefaultDurabilityTest {
         "3, 0, none, no replicas",
         "2, 1, none, 3 nodes as keepers",
         "6, 1, cache, allkeys-lru makes it a cache",
-        "6, 1, redis, is a redis-server",
+        "6, 1, redis, runs Redis or Valkey",
         "6, 1, files, has appendonly no"
     })
     void givenASetupThatCannotBeLossless_whenPlanned_thenItIsAsyncAndSaysWhy(
@@ -111,7 +111,7 @@ class DefaultDurabilityTest {
                                             false,
                                             new DurabilityChoice.Request(
                                                     Durability.LOSSLESS, false)))
-                    .hasMessageContaining("7002 is a redis-server");
+                    .hasMessageContaining("7002 runs Redis or Valkey");
         }
     }
 

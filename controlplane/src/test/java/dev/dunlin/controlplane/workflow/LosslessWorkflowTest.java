@@ -127,7 +127,7 @@ class LosslessWorkflowTest {
 
         assertRefused(
                 changes -> changes.lossless(0, Strength.DEFAULT),
-                "127.0.0.1:7005 is a redis-server");
+                "127.0.0.1:7005 runs Redis or Valkey");
         assertThat(run(Changes::async).steps()).isEmpty();
     }
 
@@ -224,7 +224,7 @@ class LosslessWorkflowTest {
         run(changes -> changes.lossless(0, Strength.DEFAULT));
         cluster.addNode(7007);
         cluster.addNode(7008);
-        assertRefused(changes -> changes.addNode(at(7007), false, "", false), "is a redis-server");
+        assertRefused(changes -> changes.addNode(at(7007), false, "", false), "runs Redis or Valkey");
         cluster.runDunlin();
 
         run(changes -> changes.addNode(at(7007), false, "", true));
