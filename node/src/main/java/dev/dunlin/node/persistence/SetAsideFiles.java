@@ -10,6 +10,7 @@ import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.persistence.aof.AofDirectory;
 import dev.dunlin.node.persistence.aof.Disk;
+import dev.dunlin.node.persistence.aside.Leftovers;
 import dev.dunlin.node.persistence.aside.SetAsideRules;
 import dev.dunlin.node.persistence.aside.SetAsideStore;
 import java.io.IOException;
@@ -95,15 +96,7 @@ public final class SetAsideFiles implements SetAsideStore.Owner {
     /// {@return the store in the present `dir`}
     public SetAsideStore store() {
         Path home = Path.of(settings.get(Directives.DIR)).toAbsolutePath();
-        return new SetAsideStore(
-                disk,
-                home.resolve(rootName),
-                new AofDirectory(
-                        disk,
-                        home.resolve(settings.get(Directives.APPEND_DIR_NAME)),
-                        settings.get(Directives.APPEND_FILE_NAME)),
-                DumpSaver.dumpFile(settings),
-                this);
+        return new SetAsideStore(disk, home.resolve(rootName), this);
     }
 
     @Override
@@ -168,6 +161,16 @@ public final class SetAsideFiles implements SetAsideStore.Owner {
             tidied = true;
             upkeep(store -> {
                 store.deleteUnfinished();
+                return () -> {};
+            });
+            var appendOnly =
+                    new AofDirectory(
+                            disk,
+                            store().home().resolve(settings.get(Directives.APPEND_DIR_NAME)),
+                            settings.get(Directives.APPEND_FILE_NAME));
+            Path dump = DumpSaver.dumpFile(settings);
+            upkeep(store -> {
+                Leftovers.adopt(store, appendOnly, dump);
                 return () -> {};
             });
         }

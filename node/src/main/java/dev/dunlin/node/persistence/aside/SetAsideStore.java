@@ -6,7 +6,6 @@ import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.file.DataFiles;
 import dev.dunlin.node.disk.DiskClaim;
-import dev.dunlin.node.persistence.aof.AofDirectory;
 import dev.dunlin.node.persistence.aof.Disk;
 import dev.dunlin.node.persistence.aof.FileKeeper;
 import java.io.IOException;
@@ -19,28 +18,21 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The directory in which one node keeps its copies, with a subdirectory for each. It also finds what earlier releases have kept.
+/// The directory in which one node keeps its copies, with a subdirectory for each.
 ///
 /// Thread: any that may wait for the disk. It has no state but the files.
 ///
 /// @param root a child of `dir` that no other node uses
-/// @param appendOnly where the node has its append-only file
-public record SetAsideStore(Disk disk, Path root, AofDirectory appendOnly, Path dump, Owner owner)
-        implements FileKeeper {
+public record SetAsideStore(Disk disk, Path root, Owner owner) implements FileKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(SetAsideStore.class);
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
-
-    /// The suffixes that earlier releases gave to the directory of the append-only file, and their reasons.
-    private static final Map<String, String> EARLIER =
-            Map.of(".damaged", DAMAGED, ".old", NOT_LOADED);
 
     /// The node. Its methods are called on any thread.
     public interface Owner {
@@ -76,22 +68,8 @@ public record SetAsideStore(Disk disk, Path root, AofDirectory appendOnly, Path 
                 LOG.debug("a copy was deleted while it was listed name={}", name, e);
             }
         }
-        for (var earlier : EARLIER.entrySet()) {
-            AofDirectory kept = earlierDirectory(earlier.getKey());
-            if (!kept.ownFiles().isEmpty()) {
-                found.add(StoredCopy.of(kept.path(), earlier.getValue(), kept.ownFiles()));
-            }
-        }
-        Path earlierDump = Path.of(dump + ".old");
-        if (Files.isRegularFile(earlierDump)) {
-            found.add(StoredCopy.of(earlierDump, NOT_LOADED, List.of(earlierDump)));
-        }
         found.sort(Comparator.comparingLong(copy -> copy.facts().setAsideMs()));
         return found;
-    }
-
-    private AofDirectory earlierDirectory(String suffix) {
-        return new AofDirectory(disk, Path.of(appendOnly.path() + suffix), appendOnly.prefix());
     }
 
     public List<SetAsideCopy> copies() throws IOException {
@@ -187,9 +165,10 @@ public record SetAsideStore(Disk disk, Path root, AofDirectory appendOnly, Path 
             }
             Path directory = filled(reason, filling);
             StoredCopy copy = stored(directory);
-            finish(
-                    directory,
-                    copy.with(owner.nowMs(), copy.facts().dataMs(), -1, owner.slots(), null));
+            long nowMs = owner.nowMs();
+            // Without hard links, the files were just copied, and are newer than their data.
+            long dataMs = Math.min(nowMs, copy.facts().dataMs());
+            finish(directory, copy.with(nowMs, dataMs, -1, owner.slots(), null));
         } catch (IOException e) {
             String problem = "the " + reason + " files cannot be set aside: " + e.getMessage();
             owner.filesKept(problem);
@@ -256,27 +235,12 @@ public record SetAsideStore(Disk disk, Path root, AofDirectory appendOnly, Path 
     /// Records that the keys of a copy were merged into a cluster now.
     public void noteMerge(String name, boolean whole, String clusterId) throws IOException {
         StoredCopy copy = find(name);
-        Path directory = parent(copy.files().getFirst());
-        if (!parent(directory).equals(root.toAbsolutePath())) {
-            throw new IOException("a copy of an earlier release has no description");
-        }
-        copy.after(new SetAsideCopy.Merge(owner.nowMs(), whole, clusterId)).describeIn(directory);
+        copy.after(new SetAsideCopy.Merge(owner.nowMs(), whole, clusterId))
+                .describeIn(parent(copy.files().getFirst()));
     }
 
     public void delete(String name) throws IOException {
-        StoredCopy copy = find(name);
-        Path directory = parent(copy.files().getFirst());
-        if (parent(directory).equals(root.toAbsolutePath())) {
-            deleteDirectory(directory);
-        } else if (directory.equals(home())) {
-            disk.delete(copy.files().getFirst());
-        } else {
-            // An earlier release has moved the files of all nodes that share the directory.
-            new AofDirectory(disk, directory, appendOnly.prefix()).deleteOwn();
-            if (disk.names(directory).isEmpty()) {
-                Files.delete(directory);
-            }
-        }
+        deleteDirectory(parent(find(name).files().getFirst()));
         LOG.warn("a copy that was set aside is deleted name={}", name);
     }
 

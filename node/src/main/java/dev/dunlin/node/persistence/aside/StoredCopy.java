@@ -66,17 +66,25 @@ public record StoredCopy(SetAsideCopy facts, List<Path> files) {
     }
 
     /// {@return a copy of which only the files are known}
-    static StoredCopy of(Path place, String reason, List<Path> files) throws IOException {
+    private static StoredCopy of(Path place, String reason, List<Path> files) throws IOException {
         long bytes = 0;
-        long changedMs = 0;
         for (Path file : files) {
             bytes += Files.size(file);
-            changedMs = Math.max(changedMs, Files.getLastModifiedTime(file).toMillis());
         }
+        long changedMs = changedMs(files);
         String name = name(place).replaceAll("[^A-Za-z0-9.-]", "-");
         return new StoredCopy(
                 new SetAsideCopy(name, reason, changedMs, changedMs, -1, bytes, SlotSet.ALL),
                 files);
+    }
+
+    /// {@return when the last of the files was changed}
+    static long changedMs(List<Path> files) throws IOException {
+        long changedMs = 0;
+        for (Path file : files) {
+            changedMs = Math.max(changedMs, Files.getLastModifiedTime(file).toMillis());
+        }
+        return changedMs;
     }
 
     StoredCopy with(

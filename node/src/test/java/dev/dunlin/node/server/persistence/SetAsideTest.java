@@ -24,6 +24,8 @@ import dev.dunlin.testkit.Programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
@@ -241,26 +243,47 @@ class SetAsideTest {
                 .doesNotContain("a.1.1.");
     }
 
-    @Test
-    void givenWhatEarlierReleasesHaveKept_whenListedAndDeleted_thenOnlyOwnFilesCount()
+    @ParameterizedTest
+    @ValueSource(strings = {"set-aside-max-size 1gb", "set-aside-max-size 0"})
+    void givenWhatEarlierReleasesHaveKept_whenNodesStart_thenEachMovesItsOwnFilesOnce(String limit)
             throws Exception {
-        Path damaged = Files.createDirectory(dir.resolve("appendonlydir.damaged"));
-        Files.writeString(damaged.resolve(INCREMENT), "own");
-        Path foreign =
-                Files.writeString(damaged.resolve("other.aof.1.incr.aof"), "of another node");
-        Files.writeString(
-                Files.createDirectory(dir.resolve("appendonlydir.old")).resolve(INCREMENT), "own");
-        Files.writeString(dir.resolve("dump.rdb.old"), "own");
-        Node node = start(dir);
-
-        assertThat(copies(node)).extracting(SetAsideCopy::bytes).containsExactly(3L, 3L, 3L);
-        for (String name : List.of("appendonlydir.damaged", "appendonlydir.old", "dump.rdb.old")) {
-            assertThat(ask(node, "SETASIDE", "DELETE", name)).isEqualTo("+OK");
+        var written = FileTime.from(Instant.parse("2026-03-01T10:15:00Z"));
+        String foreign = "appendonlydir.damaged/other.aof.1.incr.aof";
+        for (String name :
+                List.of(
+                        "appendonlydir.damaged/" + INCREMENT,
+                        foreign,
+                        "appendonlydir.old/" + INCREMENT,
+                        "dump.rdb.old")) {
+            Files.createDirectories(dir.resolve(name).getParent());
+            Files.setLastModifiedTime(Files.writeString(dir.resolve(name), name), written);
         }
 
-        assertThat(copies(node)).isEmpty();
-        assertThat(foreign).exists();
-        assertThat(dir.resolve("appendonlydir.old")).doesNotExist();
+        Node node = start(dir, limit);
+
+        Await.until("they are copies", () -> copies(node).size() == 3);
+        assertThat(List.of("appendonlydir.old", "dump.rdb.old"))
+                .noneMatch(name -> Files.exists(dir.resolve(name)));
+        assertThat(dir.resolve("appendonlydir.damaged").toFile().list())
+                .containsExactly("other.aof.1.incr.aof");
+        assertThat(copies(node)).extracting(SetAsideCopy::dataMs).containsOnly(written.toMillis());
+        assertThat(line(node, "SETASIDE READ damaged-20260301-101500 " + INCREMENT + " 0"))
+                .isEqualTo("$appendonlydir.damaged/" + INCREMENT);
+        assertThat(line(node, "SETASIDE READ not-loaded-20260301-101500 " + INCREMENT + " 0"))
+                .isEqualTo("$appendonlydir.old/" + INCREMENT);
+        assertThat(line(node, "SETASIDE READ not-loaded-20260301-101500-2 dump.rdb.old 0"))
+                .isEqualTo("$dump.rdb.old");
+
+        open.close();
+        Node again = start(dir, limit);
+        Node other = start(dir, "appendfilename other.aof", "dbfilename other.rdb");
+
+        Await.until("the other node has its copy", () -> copies(other).size() == 1);
+        assertThat(line(other, "SETASIDE READ damaged-20260301-101500 other.aof.1.incr.aof 0"))
+                .isEqualTo("$" + foreign);
+        assertThat(dir.resolve("appendonlydir.damaged")).doesNotExist();
+        assertThat(line(again, "SETASIDE DELETE damaged-20260301-101500")).isEqualTo("+OK");
+        assertThat(copies(again)).hasSize(2);
     }
 
     @Test
