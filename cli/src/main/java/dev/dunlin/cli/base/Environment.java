@@ -73,13 +73,12 @@ public record Environment(Path workingDirectory, Path home, Map<String, String> 
     }
 
     /// {@return where an in-process control plane keeps the journal of the cluster that `seed`
-    /// belongs to}
+    /// belongs to} A journal under the home of the account is moved there first.
     public Path seedDirectory(String seed) {
         Path name = Path.of("dunlin", "seed-" + seed.replaceAll("[^A-Za-z0-9.-]", "_"));
-        Path directory = xdgDirectory("XDG_STATE_HOME", userHome(), STATE).resolve(name);
-        // Earlier releases ignored HOME, and may have left an unfinished workflow there.
-        Path earlier = xdgDirectory("XDG_STATE_HOME", accountHome(), STATE).resolve(name);
-        return Files.isDirectory(earlier) && !Files.isDirectory(directory) ? earlier : directory;
+        return JournalMove.once(
+                xdgDirectory("XDG_STATE_HOME", accountHome(), STATE).resolve(name),
+                xdgDirectory("XDG_STATE_HOME", userHome(), STATE).resolve(name));
     }
 
     /// {@return where the members of the cluster with this id are remembered}
