@@ -22,7 +22,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-          # UpgradeTest builds the releases from the history.
+          # UpgradeTest builds the previous release from the history.
           fetch-depth: 0
       - uses: ./.github/actions/toolchain
       - run: sudo .ci/run ${{ matrix.stage }} --long

@@ -22,14 +22,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Upgrades a pair and an archive of the release that does not know the members of a pair.
+/// Upgrades a pair and an archive of the previous release.
 ///
 /// The order gives every mixture: old followers with new nodes, and new followers with old nodes.
 @Tag(Repetition.TAG)
 @SystemTest
 @SuppressWarnings("NullAway.Init")
 class PairUpgradeTest {
-    private static final String RELEASE = "3d15536b";
     private static final long WAIT_MS = 180_000;
     private static final List<Object> PRESENT =
             List.of(
@@ -46,16 +45,17 @@ class PairUpgradeTest {
     @TempDir private Path temp;
 
     @Test
-    void givenAPairAndAnArchive_whenUpgradedNodeByNode_thenBothContinueAndTheMembersAreLearned()
+    void givenAPairAndAnArchive_whenUpgradedNodeByNode_thenBothContinue()
             throws Exception {
-        Path node = Releases.build(temp, RELEASE);
+        Path node = Releases.build(temp, Releases.PREVIOUS);
         Path old = node.resolveSibling("clusterctl");
         Path archive = temp.resolve("archive");
         try (var east = cluster("east", node);
                 var west = cluster("west", node);
                 var open = new Resources()) {
             for (TestCluster cluster : List.of(east, west)) {
-                cluster.up();
+                Releases.clusterctl(node, cluster, cluster.upArguments());
+                cluster.restartControlPlane();
                 cluster.ok("config", "set", "appendonly=yes", "--yes");
             }
             Object[] archiving = {"archive", archive, "--seed", seeds(east)};
@@ -69,6 +69,8 @@ class PairUpgradeTest {
                     () -> log("archive").contains("made the base backup"));
             Process follower = start(open, "follow", old, following);
             writeAndCompare(east, west);
+            Await.until(
+                    "they know each other", WAIT_MS, () -> names(east, west) && names(west, east));
             Instant early = awaitArchived(east);
             List<String> writtenEarly = List.copyOf(written);
 
@@ -79,11 +81,8 @@ class PairUpgradeTest {
             follower = start(open, "follow", PRESENT, following);
             writeAndCompare(east, west);
             awaitArchived(east);
-            assertThat(pair(west).has("partnerId")).isFalse();
             upgrade(east, east, west);
 
-            Await.until(
-                    "they know each other", WAIT_MS, () -> names(east, west) && names(west, east));
             awaitArchived(east);
             stop(archiver);
             List<String> archived = List.copyOf(written);
@@ -106,18 +105,8 @@ class PairUpgradeTest {
 
     private TestCluster cluster(String name, Path node) throws IOException {
         Path home = Files.createDirectory(temp.resolve(name));
-        Path program =
-                Files.writeString(
-                        DunlinNode.program(home), "#!/bin/sh\nexec '" + node + "' \"$@\"\n");
         return new TestCluster(
-                home,
-                program,
-                "--shards",
-                "1",
-                "--node-timeout",
-                "15000",
-                "--set",
-                "standalone-port=0");
+                home, Releases.program(home, node), "--shards", "1", "--node-timeout", "15000");
     }
 
     /// Restarts the replicas, and then the primary after a failover. Writes must arrive after each step.

@@ -4,11 +4,16 @@ package dev.dunlin.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Programs;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /// Builds earlier releases from the git history. `-Dtest.releases=DIRECTORY` keeps them between runs.
 final class Releases {
+    /// The commit of the release from which a rolling upgrade starts.
+    static final String PREVIOUS = "2d21d6fd";
+
     /// `up` builds both programs. Each then records its class cache.
     private static final String BUILD =
             """
@@ -37,5 +42,24 @@ final class Releases {
             Files.createFile(built);
         }
         return home.resolve("dunlin-node");
+    }
+
+    /// {@return a program in `directory` that runs the release's node, until [DunlinNode#program] replaces it}
+    ///
+    /// @param node what [#build] has returned
+    static Path program(Path directory, Path node) throws IOException {
+        return Files.writeString(
+                DunlinNode.program(directory), "#!/bin/sh\nexec '" + node + "' \"$@\"\n");
+    }
+
+    /// Runs the release's `clusterctl` on a local cluster. {@return what it prints}
+    ///
+    /// @param node what [#build] has returned
+    static String clusterctl(Path node, TestCluster cluster, String... arguments)
+            throws IOException {
+        var program = Programs.builder(node.resolveSibling("clusterctl"), List.of(arguments));
+        program.environment().put("DUNLIN_NODE", node.toString());
+        program.environment().put("DUNLIN_DIR", cluster.directory().toString());
+        return Programs.succeed(program, "");
     }
 }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /// A local cluster on free ports, driven by clusterctl alone, and looked at through `status -o json`.
 final class TestCluster implements AutoCloseable {
@@ -41,6 +42,18 @@ final class TestCluster implements AutoCloseable {
     /// Starts what is down.
     void up() {
         ok(upArguments());
+    }
+
+    /// Replaces the control plane by that of this build.
+    void restartControlPlane() throws Exception {
+        for (ManagedProcess process : state().processes()) {
+            if (process.kind() != ManagedProcess.Kind.NODE) {
+                var handle = ProcessHandle.of(process.pid()).orElseThrow();
+                handle.destroy();
+                handle.onExit().get(2, TimeUnit.MINUTES);
+            }
+        }
+        up();
     }
 
     Path directory() {
