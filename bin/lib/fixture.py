@@ -272,12 +272,17 @@ def archiving(cluster: Cluster) -> Iterator[None]:
 def interrupt_a_workflow(cluster: Cluster) -> dict[str, str]:
     """Kills the control plane during a slow reshard of empty slots. Returns what the reshard must achieve."""
     target = max(cluster.primaries())
-    shown = cluster.clusterctl("reshard", "--to", f"127.0.0.1:{target}", "--slots", "0-99", "--slots-per-second", 1, "--detach", "--yes")
-    wait_until("the reshard has begun", lambda: re.search(r"(?m)myself.* connected 0[ -]", call(target, "CLUSTER", "NODES")))
+
+    def slots() -> list[str]:
+        return re.findall(r"myself.* connected (.*)", call(target, "CLUSTER", "NODES"))
+
+    before = slots()
+    shown = cluster.clusterctl("reshard", "--to", f"127.0.0.1:{target}", "--slots", "0-15", "--slots-per-second", 1, "--detach", "--yes")
+    wait_until("the reshard has begun", lambda: slots() != before)
     for process in json.loads((WORK / "cluster/cluster.json").read_text())["processes"]:
         if process["kind"] == "CONTROL_PLANE":
             os.kill(process["pid"], signal.SIGKILL)
-    return {"id": re.findall(r"wf-\d+", shown)[0], "slots": "0-99", "to": call(target, "CLUSTER", "MYID")}
+    return {"id": re.findall(r"wf-\d+", shown)[0], "slots": "0-15", "to": call(target, "CLUSTER", "MYID")}
 
 
 def fill(cluster: Cluster) -> dict[str, object]:

@@ -114,13 +114,16 @@ final class ReleaseFixture {
     }
 
     private String withFreePorts(String text) {
-        return ADDRESS.matcher(text).replaceAll(address -> {
-            Integer port = freePorts.get(Integer.valueOf(address.group(1)));
-            if (port == null) {
-                return "$0";
-            }
-            return "127.0.0.1:" + port + (address.group(2) == null ? "" : "@" + (port + BUS_OFFSET));
-        });
+        return ADDRESS.matcher(text)
+                .replaceAll(address -> {
+                    Integer port = freePorts.get(Integer.valueOf(address.group(1)));
+                    if (port == null) {
+                        return "$0";
+                    }
+                    return "127.0.0.1:"
+                            + port
+                            + (address.group(2) == null ? "" : "@" + (port + BUS_OFFSET));
+                });
     }
 
     private static String crc(String text) {

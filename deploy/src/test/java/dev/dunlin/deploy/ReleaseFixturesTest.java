@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -111,7 +112,8 @@ class ReleaseFixturesTest {
             if (Files.exists(fixture.path(place))) {
                 int port = Ports.free();
                 start(Files.createTempDirectory(temp, "node"), port, Map.of());
-                List<String> time = place.equals("archive") ? List.of("--to-time", "latest") : List.of();
+                List<String> time =
+                        place.equals("archive") ? List.of("--to-time", "latest") : List.of();
 
                 clusterctl("backup", place, "--verify");
                 clusterctl("restore", place, time, "--seed", "127.0.0.1:" + port);
@@ -141,13 +143,17 @@ class ReleaseFixturesTest {
 
         assertThat(read).isNotEmpty().hasSameSizeAs(stored);
         for (int i = 0; i < stored.size(); i++) {
-            assertKept("", JSON.readTree(stored.get(i)), JSON.readTree(JournalCodec.write(read.get(i))));
+            assertKept(
+                    "",
+                    JSON.readTree(stored.get(i)),
+                    JSON.readTree(JournalCodec.write(read.get(i))));
         }
     }
 
     private static void assertKept(String path, JsonNode stored, JsonNode read) {
         if (stored.isObject()) {
-            stored.forEachEntry((name, value) -> assertKept(path + "/" + name, value, read.path(name)));
+            stored.forEachEntry(
+                    (name, value) -> assertKept(path + "/" + name, value, read.path(name)));
         } else if (stored.isArray()) {
             assertThat(read.size()).as(path).isEqualTo(stored.size());
             for (int i = 0; i < stored.size(); i++) {
@@ -166,7 +172,9 @@ class ReleaseFixturesTest {
             settings.parse(directive.getKey(), List.of(directive.getValue()));
         }
         settings.awaitsNews(false);
-        nodes.keep(Node.start(settings, () -> {})).ready().get(Await.TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        nodes.keep(Node.start(settings, () -> {}))
+                .ready()
+                .get(Await.TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
 
     private void startCluster(ReleaseFixture fixture) throws Exception {
@@ -179,14 +187,16 @@ class ReleaseFixturesTest {
             directives.put("appendfsync", fixture.state().appendfsync());
         }
         for (Path nodesConf : fixture.files(".*/nodes\\.conf")) {
-            start(nodesConf.getParent(), ReleaseFixture.ownPort(nodesConf), directives);
+            Path directory = Objects.requireNonNull(nodesConf.getParent());
+            start(directory, ReleaseFixture.ownPort(nodesConf), directives);
         }
         for (Node node : nodes) {
             Await.until(
                     "the node serves",
                     () ->
                             ask(node, "CLUSTER INFO").contains("cluster_state:ok")
-                                    && !ask(node, "INFO replication").contains("master_link_status:down"));
+                                    && !ask(node, "INFO replication")
+                                            .contains("master_link_status:down"));
         }
     }
 
@@ -244,14 +254,21 @@ class ReleaseFixturesTest {
             clusterctl("workflow", "limit", id, "--slots-per-second", 0, server);
             clusterctl("workflow", "watch", id, "--timeout", Await.TIMEOUT_MS / 1000, server);
 
-            assertThat(clusterctl("workflow", "list", server).lines().filter(line -> line.startsWith("wf-")))
+            assertThat(
+                            clusterctl("workflow", "list", server)
+                                    .lines()
+                                    .filter(line -> line.startsWith("wf-")))
                     .hasSameSizeAs(fixture.files(".*\\.journal"))
                     .allMatch(line -> line.contains("SUCCEEDED"));
         }
-        String owner = unfinished.get("to").asText() + " .* " + unfinished.get("slots").asText() + " .*";
+        String owner =
+                unfinished.get("to").asText() + " .* " + unfinished.get("slots").asText() + " .*";
         Await.until(
                 "the slots have moved",
-                () -> ask(nodes.getFirst(), "CLUSTER NODES").lines().anyMatch(line -> line.matches(owner)));
+                () ->
+                        ask(nodes.getFirst(), "CLUSTER NODES")
+                                .lines()
+                                .anyMatch(line -> line.matches(owner)));
     }
 
     private static String ask(Node node, String command) throws IOException {

@@ -45,8 +45,7 @@ class PairUpgradeTest {
     @TempDir private Path temp;
 
     @Test
-    void givenAPairAndAnArchive_whenUpgradedNodeByNode_thenBothContinue()
-            throws Exception {
+    void givenAPairAndAnArchive_whenUpgradedNodeByNode_thenBothContinue() throws Exception {
         Path node = Releases.build(temp, Releases.PREVIOUS);
         Path old = node.resolveSibling("clusterctl");
         Path archive = temp.resolve("archive");

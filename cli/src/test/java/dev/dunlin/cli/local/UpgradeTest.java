@@ -97,7 +97,8 @@ class UpgradeTest {
                 RedisURI.builder().withHost("127.0.0.1").withPort(cluster.port(0)),
                 (commands, key, value) -> {
                     String reply =
-                            commands.eval(APPEND, ScriptOutputType.VALUE, new String[] {key}, value);
+                            commands.eval(
+                                    APPEND, ScriptOutputType.VALUE, new String[] {key}, value);
                     acknowledged.computeIfAbsent(key, _ -> new HashSet<>()).add(value);
                     return reply;
                 });
