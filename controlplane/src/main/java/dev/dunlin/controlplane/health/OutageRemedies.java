@@ -48,7 +48,7 @@ final class OutageRemedies {
         return needsRecovery ? recover : otherwise;
     }
 
-    /// {@return how to get a node back, or to go on without it} `remove-node` refuses a node that is down and has slots.
+    /// {@return how to get a node back, or to go on without it} `replace-node` refuses a node that is down and has slots.
     Remedy forNode(ClusterNode node) {
         Optional<Remedy> ofRunning =
                 forScript(node).or(() -> LinkChecks.remedy(survivors.snapshot(), node));
@@ -84,9 +84,12 @@ final class OutageRemedies {
                     : Remedy.clusterctl("up").noting("this starts the local nodes that are down");
         }
         if (node.slots().isEmpty()) {
+            // Only the operator knows whether it will return, and a removed node cannot.
             return recoverOr(
-                    Remedy.clusterctl("remove-node", node.name())
-                            .noting("start it again; remove it only if it is gone for good"));
+                    Remedy.WATCH.noting(
+                            Advice.of(
+                                    "start it again, and it rejoins; only if it is gone for good, start an empty node and run ",
+                                    Advice.clusterctl("replace-node", node.name(), "HOST:PORT"))));
         }
         return recoverOr(
                 survivors.isDown(node)

@@ -278,11 +278,18 @@ class OutageAdviceTest {
     }
 
     @Test
-    void givenALostReplica_whenChecked_thenItIsToBeRemoved() {
+    void givenAReplicaThatIsDown_whenChecked_thenTheNextStepLetsItReturn() {
         lose(4);
 
-        assertThat(check().getFirst().remedy().line())
-                .isEqualTo("clusterctl remove-node 192.0.2.4:6379");
+        assertThat(check())
+                .filteredOn(finding -> finding.severity() != Finding.Severity.INFO)
+                .extracting(finding -> finding.remedy().line())
+                .containsOnly("clusterctl status --watch");
+        assertThat(check().getFirst().remedy().note())
+                .containsSubsequence(
+                        "start it again",
+                        "only if it is gone for good",
+                        "clusterctl replace-node 192.0.2.4:6379 HOST:PORT");
     }
 
     @Test

@@ -213,7 +213,7 @@ class ClientHealthTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, clusterctl up", "0, clusterctl remove-node 127.0.0.1:7004"})
+    @CsvSource({"1, clusterctl up", "0, clusterctl status --watch"})
     void givenALoopbackNodeThatIsDown_whenChecked_thenUpIsAdvisedOnlyInALocalCluster(
             String local, String advice) throws Exception {
         info(7001, "local_cluster=" + local);
