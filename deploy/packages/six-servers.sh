@@ -4,7 +4,6 @@
 # lost while the examples of docs/applications/connecting.md write.
 : "${root:?}" "${work:?}" "${net:?}"
 examples=(python3 -B "$root/tools/clients/runner/lost_machine.py")
-clusterctl=(env DUNLIN_CONTEXT=shop clusterctl)
 
 python3 "$root/tools/clients/runner/connecting_page.py"
 "${examples[@]}" --install
@@ -45,4 +44,4 @@ echo "== the server returns"
 ip -n "$net-switch" link set "port$primary" up
 boot "$primary"
 await connected client "$primary" 6379 role
-await 'status 0' on 1 sh -c "${clusterctl[*]} check --production; echo status \$?"
+await_production

@@ -1,17 +1,25 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
-# A part of servers-check. It runs docs/start/three-servers.md, adds an archive and a standby, and cuts the primary's power.
+# A part of servers-check. It runs docs/start/three-servers.md, adds backups and a standby, and cuts the primary's power.
 start_servers 3
 run_pages start/three-servers.md
 
 echo "== what it has set up"
 await NOAUTH on 2 redis-cli --tls --cacert /etc/dunlin/ca.crt -h 10.0.0.3 -p 6380 get greeting
 await Error on 2 redis-cli -h 10.0.0.3 -p 6380 get greeting
-await dunlin-backup.service on 1 systemctl list-timers
-await complete on 1 clusterctl backup /var/lib/dunlin-backups --list
-on 1 clusterctl backup /var/lib/dunlin-backups --verify
+await NOPERM client 2 6380 --user app --pass "$(on 1 cat /root/dunlin/app.password)" flushall
+await dunlin-rehearsal.service on 1 systemctl list-timers
+await HEALTHY on 2 clusterctl status @/etc/dunlin/clusterctl.options
 
-echo "== an archive and a standby of one node, as services"
+echo "== the certificate is renewed, and the nodes restart one at a time"
+on 1 bash -e <<'EOF'
+cd ~/dunlin
+dunlin-configure 10.0.0.{1..3}
+for server in 10.0.0.{1..3}; do scp secrets/node.{crt,key} $server:/etc/dunlin/ </dev/null; done
+clusterctl restart --context shop --yes --exec 'ssh "$NODE_HOST" systemctl restart dunlin' </dev/null
+EOF
+
+echo "== a backup and a standby of one node, as services"
 on 1 bash -e <<'EOF'
 seeds=10.0.0.1:6379,10.0.0.2:6379,10.0.0.3:6379
 cat >/etc/systemd/system/standby-node.service <<END
@@ -22,17 +30,18 @@ ExecStart=/usr/bin/dunlin-node --port 7001 --cluster-enabled yes --cluster-datab
 [Install]
 WantedBy=multi-user.target
 END
-echo "OPTIONS=/var/lib/dunlin-archive --seed $seeds --password-file /etc/dunlin/password --node-tls-ca /etc/dunlin/ca.crt" >/etc/dunlin/archive.env
+echo "OPTIONS=/var/lib/dunlin-backups --keep-daily 7 $(cat /etc/dunlin/clusterctl.options)" >/etc/dunlin/backup.env
 echo "OPTIONS=--seed 127.0.0.1:7001 --from $seeds --from-password-file /etc/dunlin/password --from-tls-ca /etc/dunlin/ca.crt" >/etc/dunlin/standby.env
-systemctl enable --quiet --now standby-node dunlin-archive dunlin-standby
+systemctl enable --quiet --now standby-node dunlin-backup.timer dunlin-standby
+systemctl start dunlin-backup
 EOF
+await dunlin-backup.service on 1 systemctl list-timers
+on 1 clusterctl backup /var/lib/dunlin-backups --verify
 await OK on 1 redis-cli -p 7001 cluster addslotsrange 0 16383
 await hello on 1 redis-cli -p 7001 get greeting
 await RESTORABLE on 1 clusterctl backup /var/lib/dunlin-archive --list
 await StatusText=Ready on 1 systemctl show --property StatusText dunlin-archive
 await StatusText=Ready on 1 systemctl show --property StatusText dunlin-standby
-on 1 cp /etc/dunlin/archive.env /etc/dunlin/rehearsal.env
-on 1 systemctl start dunlin-rehearsal
 await REHEARSAL_PASSED on 1 clusterctl check
 
 echo "== the package is installed again on the control plane's server"
@@ -52,6 +61,7 @@ await hello client $other 6380 get greeting
 boot "$primary"
 await bye client "$primary" 6380 get farewell
 await HEALTHY on 1 clusterctl status
+await_production
 await bye on 1 redis-cli -p 7001 get farewell
 
 echo "== the standby is promoted, and gets the archive's data"

@@ -25,7 +25,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
-/// The nodes of docs/start/six-servers.md as processes on this machine, each with its own files.
+/// Nodes like those of docs/start/six-servers.md as processes on this machine, each with its own files.
 final class GuideCluster implements AutoCloseable {
     static final int SIZE = 6;
     static final String PASSWORD = "first-password";
