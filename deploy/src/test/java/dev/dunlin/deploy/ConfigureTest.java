@@ -79,7 +79,8 @@ class ConfigureTest {
     void givenAMemoryLimit_whenConfigured_thenMaxmemoryFitsIt(
             String size, long limitMib, long maxMemoryMib) throws Exception {
         assertThat(run("dunlin-configure 10.0.0.{1..3} --memory " + size + "; cat servers/*.1/*"))
-                .contains("DUNLIN_MEMORY=" + limitMib + "m\n", "maxmemory " + maxMemoryMib + "mb\n");
+                .contains(
+                        "DUNLIN_MEMORY=" + limitMib + "m\n", "maxmemory " + maxMemoryMib + "mb\n");
 
         assertThat(new BudgetRules(limitMib * MIB, limitMib / 4 * MIB).fittingBytes())
                 .isGreaterThanOrEqualTo(maxMemoryMib * MIB);
