@@ -54,3 +54,26 @@ Parallel
 {{- dig "metadata" "annotations" "dunlin.io/security" "none" . -}}
 {{- end -}}
 {{- end -}}
+
+{{/*
+The release before 1.3.0 that the nodes still run, if any. The StatefulSet's label names the last chart, but the pods follow only later, and
+image.tag may hold them back. Their tags count only until the first chart after 1.x, because users may have numbers of their own.
+*/}}
+{{- define "dunlin.tooOldRelease" -}}
+{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-shard-0" (include "dunlin.fullname" .)) -}}
+{{- $chart := dig "metadata" "labels" "app.kubernetes.io/version" "" $set -}}
+{{- $versions := list $chart -}}
+{{- if hasPrefix "1." $chart -}}
+{{- range (lookup "v1" "Pod" .Release.Namespace "").items -}}
+{{- $labels := .metadata.labels | default dict -}}
+{{- if and (eq (get $labels "app.kubernetes.io/instance") $.Release.Name) (hasKey $labels "dunlin.io/shard") -}}
+{{- range .spec.containers -}}
+{{- if eq .name "node" -}}
+{{- $versions = append $versions (splitList ":" .image | last) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- regexFind `(?m)^(0\.1|1\.[0-2])\.0(-SNAPSHOT)?$` (join "\n" $versions) -}}
+{{- end -}}

@@ -2,6 +2,9 @@
 
 {{/* Checks what a schema cannot express. Each error message says what to change. */}}
 {{- define "dunlin.validate" -}}
+{{- with include "dunlin.tooOldRelease" . -}}
+{{- fail (printf "The release %s runs Dunlin %s, but a rolling upgrade must start from 1.3.0 or later. Upgrade to the chart and the image of 1.3.0 first, wait until all pods have restarted with that image, and then repeat this command." $.Release.Name .) -}}
+{{- end -}}
 {{- $fullname := include "dunlin.fullname" . -}}
 {{- if gt (len $fullname) 40 -}}
 {{- fail (printf "The name %q is longer than 40 characters, which leaves no room for the pods' numbers: set fullnameOverride." $fullname) -}}

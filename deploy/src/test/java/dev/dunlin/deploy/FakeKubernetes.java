@@ -20,7 +20,7 @@ final class FakeKubernetes implements AutoCloseable {
     private static final Map<String, String> KINDS =
             Map.of(
                     "/apis/apps/v1", kinds("apps/v1", "StatefulSet"),
-                    "/api/v1", kinds("v1", "PersistentVolumeClaim", "ConfigMap", "Secret"));
+                    "/api/v1", kinds("v1", "PersistentVolumeClaim", "ConfigMap", "Secret", "Pod"));
 
     private final HttpServer server;
     private final Map<String, String> objects;
@@ -49,7 +49,7 @@ final class FakeKubernetes implements AutoCloseable {
     private void answer(HttpExchange exchange) throws IOException {
         String path = exchange.getRequestURI().getPath();
         String found = KINDS.getOrDefault(path, objects.get(path));
-        if (found == null && path.matches(".*/(persistentvolumeclaims|configmaps)")) {
+        if (found == null && path.matches(".*/(persistentvolumeclaims|configmaps|pods)")) {
             found = "{\"kind\":\"List\",\"apiVersion\":\"v1\",\"metadata\":{},\"items\":[]}";
         }
         found = ABSENT.equals(found) ? null : found;
