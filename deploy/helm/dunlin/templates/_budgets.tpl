@@ -16,9 +16,6 @@ metadata:
   labels:
     {{- include "dunlin.labels" .root | nindent 4 }}
     app.kubernetes.io/component: {{ .component }}
-    {{- with .shard }}
-    dunlin.io/shard: {{ . | quote }}
-    {{- end }}
   {{- with and .keep (include "dunlin.keep" .root | trim) }}
   annotations:
     {{- . | nindent 4 }}
@@ -34,27 +31,4 @@ spec:
     matchLabels:
       {{- include "dunlin.selector" .root | nindent 6 }}
       app.kubernetes.io/component: {{ .component }}
-{{- end -}}
-
-{{/*
-The numbers of the shards after the first that may still have a budget of their own, as a JSON list of strings.
-
-A StatefulSet of this chart says that it has none. Removed shards that are still being drained count too; they are numbered without gaps.
-Without a Kubernetes to ask, every shard may have one.
-*/}}
-{{- define "dunlin.shardsWithOldBudget" -}}
-{{- $canAsk := include "dunlin.canAsk" . -}}
-{{- $found := list -}}
-{{- $more := true -}}
-{{- range $shard := untilStep 1 500 1 -}}
-{{- $wanted := lt $shard (int $.Values.cluster.shards) -}}
-{{- if or $wanted $more -}}
-{{- $set := lookup "apps/v1" "StatefulSet" $.Release.Namespace (printf "%s-shard-%d" (include "dunlin.fullname" $) $shard) | default dict -}}
-{{- $more = not (empty $set) -}}
-{{- if or (and $wanted (not $canAsk)) (and $more (not (dig "metadata" "annotations" "dunlin.io/budget" "" $set))) -}}
-{{- $found = append $found (toString $shard) -}}
-{{- end -}}
-{{- end -}}
-{{- end -}}
-{{- toJson $found -}}
 {{- end -}}

@@ -4,13 +4,8 @@
 {{- $fullname := include "dunlin.fullname" . }}
 ---
 # The budget of the nodes of ALL shards. Voters and keepers are spread over the shards, so a budget for each would release too many.
-# Earlier charts had one for each shard. It has the name of the first, so that neither an upgrade nor a rollback leaves both.
+# Its name must stay: Helm keeps this budget, so one with another name would select the same pods.
 {{ include "dunlin.budget" (dict "root" . "name" (printf "%s-shard-0" $fullname) "component" "node" "policy" .Values.pdb.unhealthyPodEvictionPolicy "keep" true) }}
-{{- range include "dunlin.shardsWithOldBudget" . | fromJsonArray }}
----
-# Selects no pod. It replaces the budget that an earlier chart gave this shard, which Helm and Argo CD were told not to delete.
-{{ include "dunlin.budget" (dict "root" $ "name" (printf "%s-shard-%s" $fullname .) "component" "none" "shard" .) }}
-{{- end }}
 {{- if .Values.controlPlane.enabled }}
 ---
 {{ include "dunlin.budget" (dict "root" . "name" (include "dunlin.controlName" .) "component" "control-plane") }}

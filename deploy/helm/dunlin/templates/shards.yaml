@@ -17,9 +17,6 @@ metadata:
   annotations:
     dunlin.io/update-strategy: {{ include "dunlin.updateStrategy" . }}
     dunlin.io/pods: {{ add1 .Values.cluster.replicas | quote }}
-    {{- if .Values.pdb.enabled }}
-    dunlin.io/budget: release
-    {{- end }}
     {{- if .Values.persistence.enabled }}
     dunlin.io/volume-size: {{ .Values.persistence.size }}
     {{- end }}

@@ -3,16 +3,10 @@ package dev.dunlin.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
-import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
-import io.fabric8.kubernetes.client.utils.Serialization;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -24,8 +18,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// What the disruption budgets let a drain or an autoscaler evict at once.
 class ChartBudgetTest {
-    private static final String SHARD = "dunlin.io/shard";
-
     private static HelmTemplate helm(int shards, int replicas) {
         return Chart.helm("default.yaml")
                 .set("cluster.shards", shards)
@@ -105,33 +97,13 @@ class ChartBudgetTest {
                                 .containsExactly(1));
     }
 
-    @ParameterizedTest
-    @CsvSource({"3, 3", "3, 5", "5, 3", "1, 3"})
-    void givenABudgetForEachShard_whenUpgradedTwice_thenNoPodHasTwoAndTheOldOnesAreGone(
-            int before, int after) {
-        var kubernetes = new Namespace(helm(before, 2).render());
-
-        for (int upgrade = 0; upgrade < 2; upgrade++) {
-            kubernetes.upgrade(helm(after, 2).given(kubernetes.statefulSets()).render());
-
-            assertSafe(kubernetes.all(PodDisruptionBudget.class), kubernetes.shards());
-        }
-        // The control plane deletes the budget of a removed shard with that shard.
-        assertThat(kubernetes.all(PodDisruptionBudget.class))
-                .hasSize(2 + Math.max(0, before - after));
-    }
-
     @Test
-    void givenABudgetForEachShard_whenUpgradedByArgoCdAndRolledBack_thenNoPodEverHasTwo() {
-        var kubernetes = new Namespace(helm(3, 1).render());
-        List<HasMetadata> first = kubernetes.release;
+    void givenArgoCd_whenRendered_thenOnlyTheNodesAndTheControlPlaneHaveABudget() {
+        Chart chart = helm(3, 1).withoutLookups().set("auth.existingSecret", "login").render();
 
-        kubernetes.upgrade(
-                helm(3, 1).withoutLookups().set("auth.existingSecret", "login").render());
-        assertSafe(kubernetes.all(PodDisruptionBudget.class), kubernetes.shards());
-
-        kubernetes.apply(first);
-        assertThat(kubernetes.all(PodDisruptionBudget.class)).hasSize(3).allMatch(first::contains);
+        assertThat(chart.all(PodDisruptionBudget.class))
+                .map(budget -> budget.getMetadata().getName())
+                .containsExactly("orders-db-dunlin-shard-0", "orders-db-dunlin-control");
     }
 
     private static void assertSafe(List<PodDisruptionBudget> budgets, List<StatefulSet> shards) {
@@ -172,72 +144,5 @@ class ChartBudgetTest {
         assertThat(budget.getSpec().getSelector().getMatchExpressions()).isEmpty();
         return labels.entrySet()
                 .containsAll(budget.getSpec().getSelector().getMatchLabels().entrySet());
-    }
-
-    /// The objects in Kubernetes, as Helm changes them.
-    private static final class Namespace {
-        private final Map<String, HasMetadata> objects = new HashMap<>();
-        private List<HasMetadata> release = List.of();
-
-        /// Installs the shards as earlier charts did: each with a budget that Helm must keep.
-        Namespace(Chart chart) {
-            var earlier = new ArrayList<HasMetadata>();
-            for (StatefulSet shard : chart.shards()) {
-                shard.getMetadata().getAnnotations().remove("dunlin.io/budget");
-                earlier.add(shard);
-                earlier.add(
-                        new PodDisruptionBudgetBuilder()
-                                .withNewMetadata()
-                                .withName(shard.getMetadata().getName())
-                                .addToAnnotations("helm.sh/resource-policy", "keep")
-                                .endMetadata()
-                                .withNewSpec()
-                                .withNewMaxUnavailable(1)
-                                .withSelector(shard.getSpec().getSelector())
-                                .endSpec()
-                                .build());
-            }
-            apply(earlier);
-        }
-
-        void upgrade(Chart chart) {
-            apply(chart.objects());
-        }
-
-        void apply(Collection<HasMetadata> next) {
-            release.stream()
-                    .filter(object ->
-                            !object.getMetadata()
-                                    .getAnnotations()
-                                    .containsKey("helm.sh/resource-policy"))
-                    .forEach(object -> objects.remove(identity(object)));
-            next.forEach(object -> objects.put(identity(object), object));
-            release = List.copyOf(next);
-        }
-
-        private static String identity(HasMetadata object) {
-            return object.getKind() + " " + object.getMetadata().getName();
-        }
-
-        <T> List<T> all(Class<T> type) {
-            return objects.values().stream().filter(type::isInstance).map(type::cast).toList();
-        }
-
-        List<StatefulSet> shards() {
-            return all(StatefulSet.class).stream()
-                    .filter(set -> set.getMetadata().getLabels().containsKey(SHARD))
-                    .toList();
-        }
-
-        Map<String, String> statefulSets() {
-            var json = new HashMap<String, String>();
-            for (StatefulSet set : shards()) {
-                json.put(
-                        "/apis/apps/v1/namespaces/%s/statefulsets/%s"
-                                .formatted(Chart.NAMESPACE, set.getMetadata().getName()),
-                        Serialization.asJson(set));
-            }
-            return json;
-        }
     }
 }
