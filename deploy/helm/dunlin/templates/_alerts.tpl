@@ -37,9 +37,9 @@ annotations:
 {{- $pods := printf "instance=\"%s-0\"" (include "dunlin.controlName" .) -}}
 {{- $expected = append $expected (dict "component" "control-plane" "pods" $pods "count" 1 "severity" "critical") -}}
 {{- end -}}
-{{- range $follower, $on := dict "archive" (.Values.archive).enabled "standby" (.Values.standby).from -}}
+{{- range $follower, $on := dict "archive" .Values.archive.enabled "standby" .Values.standby.from -}}
 {{- if $on -}}
-{{- $count := (get $.Values $follower).pods | default 1 -}}
+{{- $count := (get $.Values $follower).pods -}}
 {{- $expected = append $expected (dict "component" $follower "pods" (printf "component=%q" $follower) "count" $count "severity" "warning") -}}
 {{- end -}}
 {{- end -}}
@@ -48,7 +48,7 @@ rules:
   {{- range $expected }}
   - {{ include "dunlin.absentAlert" (set . "root" $) | fromYaml | toJson }}
   {{- end }}
-  {{- if (.Values.backup).schedule }}
+  {{- if .Values.backup.schedule }}
   {{- /* A Job that never starts, or cannot log in, reports no failure to the nodes. */}}
   - alert: DunlinBackupNeverSucceeded
     expr: |-

@@ -1,11 +1,9 @@
 {{/* SPDX-License-Identifier: Apache-2.0 */}}
 
-{{/* Defaults are repeated here: after `helm upgrade --reuse-values` from an older chart these values are missing. */}}
-
 {{/* Where backups are kept, as clusterctl's PLACE. */}}
 {{- define "dunlin.backupPlace" -}}
-{{- $backup := .Values.backup | default dict -}}
-{{- $s3 := $backup.s3 | default dict -}}
+{{- $backup := .Values.backup -}}
+{{- $s3 := $backup.s3 -}}
 {{- if eq (empty $s3.url) (empty $backup.existingClaim) -}}
 {{- fail "Backups need one location: set either backup.s3.url or backup.existingClaim." -}}
 {{- end -}}
@@ -13,12 +11,12 @@
 {{- end -}}
 
 {{- define "dunlin.archivePlace" -}}
-{{- include "dunlin.backupPlace" . }}/{{ (.Values.archive).directory | default "archive" -}}
+{{- include "dunlin.backupPlace" . }}/{{ .Values.archive.directory | default "archive" -}}
 {{- end -}}
 
 {{/* The service account of the pods that back up and restore; empty means that of the nodes. */}}
 {{- define "dunlin.backupAccount" -}}
-{{- $backup := .Values.backup | default dict -}}
+{{- $backup := .Values.backup -}}
 {{- if and $backup.serviceAccountName $backup.serviceAccountAnnotations -}}
 {{- fail "The chart does not annotate an existing service account: set either backup.serviceAccountName or backup.serviceAccountAnnotations." -}}
 {{- else if $backup.serviceAccountAnnotations -}}
@@ -41,12 +39,12 @@ as /etc/link. With `noStore`, it has no access to the backups. `options` become 
 */}}
 {{- define "dunlin.dataPod" -}}
 {{- $root := .root -}}
-{{- $backup := $root.Values.backup | default dict -}}
+{{- $backup := $root.Values.backup -}}
 {{- $imports := eq .command "import" -}}
 {{- $noStore := or $imports (.noStore | default false) -}}
 {{- $writes := has .command (list "backup" "archive" "standby") -}}
-{{- $s3 := ternary (dict) ($backup.s3 | default dict) $noStore -}}
-{{- $resources := $backup.resources | default (fromYaml "{requests: {cpu: 500m, memory: 256Mi}, limits: {memory: 1Gi}}") -}}
+{{- $s3 := ternary (dict) $backup.s3 $noStore -}}
+{{- $resources := $backup.resources -}}
 {{- $heapMiB := div (include "dunlin.bytes" $resources.limits.memory | int64) 2097152 -}}
 {{- $secrets := dict "root" $root "component" .command -}}
 {{- $values := .values | default $backup -}}
@@ -89,7 +87,7 @@ spec:
         - {{ include "dunlin.seedArg" $root }}
         - --wait=900
         {{- if .readiness }}
-        - --http-port={{ include "dunlin.httpPort" $root }}
+        - --http-port={{ $root.Values.probes.port }}
         - --http-bind=0.0.0.0
         {{- end }}
         {{- if $s3.url }}
@@ -180,7 +178,7 @@ spec:
         {{- end }}
   volumes:
     - name: tmp
-      {{- include "dunlin.scratchVolume" ($values.scratch | default dict) | nindent 6 }}
+      {{- include "dunlin.scratchVolume" $values.scratch | nindent 6 }}
     {{- with include "dunlin.secretVolume" $secrets }}
     {{- . | nindent 4 }}
     {{- end }}
@@ -239,7 +237,7 @@ emptyDir: {}
 {{- $probes := .root.Values.probes -}}
 ports:
   - name: http
-    containerPort: {{ include "dunlin.httpPort" .root }}
+    containerPort: {{ .root.Values.probes.port }}
 startupProbe:
   {{- include "dunlin.probe" (dict "check" "live") | nindent 2 }}
   periodSeconds: 1
@@ -252,7 +250,7 @@ livenessProbe:
   failureThreshold: {{ $probes.livenessFailures }}
 readinessProbe:
   {{- include "dunlin.probe" (dict "check" .readiness) | nindent 2 }}
-  periodSeconds: {{ $probes.readinessPeriodSeconds | default 2 }}
+  periodSeconds: {{ $probes.readinessPeriodSeconds }}
   timeoutSeconds: {{ $probes.timeoutSeconds }}
   failureThreshold: 2
 {{- end -}}
@@ -275,7 +273,7 @@ spec:
       backoffLimit: 2
       # A pod that never starts must not hold up all later runs.
       activeDeadlineSeconds: 43200
-      {{- if ((.root.Values.backup).scratch).size }}
+      {{- if .root.Values.backup.scratch.size }}
       # A pod that has ended keeps its scratch volume until it is deleted.
       ttlSecondsAfterFinished: 86400
       {{- end }}
@@ -292,7 +290,7 @@ rollback get the same identity again, but values that are cleared and set again 
 */}}
 {{- define "dunlin.dataJob" -}}
 {{- $loads := has .command (list "restore" "import") -}}
-{{- $attempt := ternary (get .root.Values .command) dict $loads | default dict | dig "attempt" 1 | int -}}
+{{- $attempt := ternary (get .root.Values .command) dict $loads | dig "attempt" 1 | int -}}
 {{- $hashed := eq $attempt 1 | ternary .args (append .args $attempt) -}}
 {{- $name := printf "%s-%s-%s" (include "dunlin.fullname" .root) (.component | default .command) (toJson $hashed | sha256sum | trunc 6) -}}
 {{- $pod := . -}}
@@ -345,7 +343,7 @@ metadata:
     {{- include "dunlin.labels" .root | nindent 4 }}
     app.kubernetes.io/component: {{ .command }}
 spec:
-  replicas: {{ .values.pods | default 1 | int }}
+  replicas: {{ .values.pods | int }}
   {{- if .claim }}
   # A second pod may not get the volume.
   strategy:

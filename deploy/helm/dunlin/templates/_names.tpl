@@ -40,20 +40,15 @@
 {{- end -}}
 {{- end -}}
 
-{{/* Values that the first chart did not have get their default here, too: `helm upgrade --reuse-values` uses the old chart's values. */}}
-{{- define "dunlin.httpPort" -}}
-{{- .Values.probes.port | default 8080 -}}
-{{- end -}}
-
 {{/* The same port as the nodes', or the next one if gRPC has that. */}}
 {{- define "dunlin.controlHttpPort" -}}
-{{- $port := include "dunlin.httpPort" . | int -}}
+{{- $port := .Values.probes.port | int -}}
 {{- eq $port (int .Values.controlPlane.port) | ternary (add1 $port) $port -}}
 {{- end -}}
 
 {{/* The control plane's service account, or nothing when it gets none: then it forms the cluster, but changes no Kubernetes objects. */}}
 {{- define "dunlin.controlAccount" -}}
-{{- if and .Values.controlPlane.enabled (ne (toString .Values.controlPlane.kubernetes) "false") -}}
+{{- if and .Values.controlPlane.enabled .Values.controlPlane.kubernetes -}}
 {{- if .Values.controlPlane.serviceAccountName -}}
 {{- .Values.controlPlane.serviceAccountName -}}
 {{- else if .Values.serviceAccount.create -}}
@@ -226,7 +221,7 @@ but no more than fits, and at least 64 MiB, or a sixteenth of a limit below 1 Gi
 - {{ include "dunlin.consoleHosts" . | quote }}
 {{- end }}
 - --log-format
-- {{ .Values.logFormat | default "text" }}
+- {{ .Values.logFormat }}
 - --data-dir
 - /data
 - --seeds
@@ -255,7 +250,7 @@ but no more than fits, and at least 64 MiB, or a sixteenth of a limit below 1 Gi
 # Written by Helm; the name of each pod, TLS and the files with secrets follow on its command line.
 bind * -::*
 port {{ .Values.port }}
-http-port {{ include "dunlin.httpPort" . }}
+http-port {{ .Values.probes.port }}
 # Where there is a password, the command line turns this on again.
 protected-mode no
 dir /data
@@ -282,7 +277,7 @@ cluster-preferred-endpoint-type ip
 cluster-allow-replica-migration no
 # A primary whose pod is to end hands its slots to a replica first.
 auto-failover-on-shutdown yes
-{{- if eq (toString .Values.logFormat) "json" }}
+{{- if eq .Values.logFormat "json" }}
 log-format json
 log-timestamp-format iso8601
 {{- end }}
@@ -300,7 +295,7 @@ log-timestamp-format iso8601
 - {{ include "dunlin.nodeHost" (dict "root" . "pod" "$(POD_NAME)") | quote }}
 - --cluster-announce-location
 - $(POD_ZONE)/$(POD_MACHINE)
-{{- if (.Values.standby).from }}
+{{- if .Values.standby.from }}
 - --standby-ask-partner
 - "yes"
 {{- if .Values.standby.requireRole }}
@@ -349,7 +344,7 @@ capabilities:
 {{- define "dunlin.podSecurity" -}}
 runAsNonRoot: true
 {{- if ne (toString .Values.userId) "assigned" }}
-{{- $id := .Values.userId | default 10001 | int64 }}
+{{- $id := int64 .Values.userId }}
 runAsUser: {{ $id }}
 runAsGroup: {{ $id }}
 fsGroup: {{ $id }}

@@ -41,7 +41,7 @@ both use the same claim, because only that machine can mount a ReadWriteOnce vol
 podAntiAffinity:
   {{- include "dunlin.preferences" (dict "root" .root "component" .command "keys" $keys) | nindent 2 }}
 {{- end -}}
-{{- else if and .claim ($all.archive).enabled (eq (toString .claim) (toString ($all.backup).existingClaim)) -}}
+{{- else if and .claim $all.archive.enabled (eq (toString .claim) (toString $all.backup.existingClaim)) -}}
 {{- $keys := list "kubernetes.io/hostname" -}}
 podAffinity:
   {{- include "dunlin.preferences" (dict "root" .root "component" "archive" "keys" $keys) | nindent 2 }}

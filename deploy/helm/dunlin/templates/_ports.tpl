@@ -1,33 +1,25 @@
 {{/* SPDX-License-Identifier: Apache-2.0 */}}
 
-{{/* The ports of a one-shard cluster, and those for clients outside Kubernetes. Defaults are repeated for `helm upgrade --reuse-values`. */}}
+{{/* The ports of a one-shard cluster, and those for clients outside Kubernetes. */}}
 
 {{- define "dunlin.oneShard" -}}
 {{- if eq (int .Values.cluster.shards) 1 }}yes{{ end -}}
 {{- end -}}
 
-{{- define "dunlin.sentinelPort" -}}
-{{- (.Values.sentinel).port | default 26379 | int -}}
-{{- end -}}
-
 {{/* The port that serves only /active; empty if there is none. */}}
 {{- define "dunlin.activePort" -}}
-{{- if (.Values.activeCheck).enabled }}{{ .Values.activeCheck.port | default 8081 | int }}{{ end -}}
+{{- if .Values.activeCheck.enabled }}{{ .Values.activeCheck.port | int }}{{ end -}}
 {{- end -}}
 
 {{/* NodePort or LoadBalancer; empty without access from outside. */}}
 {{- define "dunlin.externalType" -}}
-{{- if (.Values.external).enabled }}{{ .Values.external.type | default "NodePort" }}{{ end -}}
+{{- if .Values.external.enabled }}{{ .Values.external.type }}{{ end -}}
 {{- end -}}
 
 {{/* Kubernetes's default policy replaces the client's address, which networkPolicy.external must see. */}}
 {{- define "dunlin.trafficPolicy" -}}
 {{- $filters := and .Values.networkPolicy.enabled .Values.networkPolicy.external -}}
 {{- .Values.external.trafficPolicy | default (empty $filters | ternary "" "Local") -}}
-{{- end -}}
-
-{{- define "dunlin.nodePortBase" -}}
-{{- (.Values.external).nodePortBase | default 31000 | int -}}
 {{- end -}}
 
 {{/* Where cluster clients start. The release's own Service will not do for one shard, because a primary port looks standalone. */}}
@@ -41,8 +33,8 @@
 {{- if include "dunlin.oneShard" . -}}
 {{- $_ := set $ports "primary" (add1 .Values.port) -}}
 {{- $_ = set $ports "replica" (add .Values.port 3) -}}
-{{- $_ = set $ports "sentinel" (include "dunlin.sentinelPort" . | int) -}}
-{{- if (.Values.sentinel).standalonePort -}}
+{{- $_ = set $ports "sentinel" (int .Values.sentinel.port) -}}
+{{- if .Values.sentinel.standalonePort -}}
 {{- $_ = set $ports "standalone" (int .Values.sentinel.standalonePort) -}}
 {{- end -}}
 {{- end -}}
@@ -64,7 +56,7 @@
 {{- define "dunlin.portArgs" -}}
 {{- with .root }}
 {{- range $name, $port := include "dunlin.furtherPorts" . | fromJson }}
-- --{{ if ($.root.Values.tls).enabled }}tls-{{ end }}{{ $name }}-port
+- --{{ if $.root.Values.tls.enabled }}tls-{{ end }}{{ $name }}-port
 - {{ int $port | quote }}
 {{- end }}
 {{- if and (include "dunlin.oneShard" .) (ge (int .Values.cluster.replicas) 2) }}
@@ -74,7 +66,7 @@
 {{- if eq (include "dunlin.externalType" .) "NodePort" }}
 # Kubernetes cannot add numbers, so the pod's index is the last digit of its port.
 - --cluster-announce-external
-- "{{ .Values.external.host | default "$(MACHINE_IP)" }}:{{ add (div (include "dunlin.nodePortBase" . | int) 10) $.shard }}$(POD_INDEX)"
+- "{{ .Values.external.host | default "$(MACHINE_IP)" }}:{{ add (div (int .Values.external.nodePortBase) 10) $.shard }}$(POD_INDEX)"
 {{- else if include "dunlin.externalType" . }}
 - --cluster-announce-external
 - "$(POD_NAME).{{ .Values.external.domain }}:{{ .Values.port }}"
@@ -143,7 +135,7 @@ spec:
       port: {{ $root.Values.port }}
       targetPort: external
       {{- if eq $type "NodePort" }}
-      nodePort: {{ add (include "dunlin.nodePortBase" $root | int) .offset }}
+      nodePort: {{ add (int $root.Values.external.nodePortBase) .offset }}
       {{- end }}
 {{- end -}}
 
@@ -156,7 +148,7 @@ spec:
 {{- fail "cluster.durability=lossless needs 3 nodes as keepers: set cluster.replicas=2." -}}
 {{- end -}}
 {{- end -}}
-{{- $used := list (int .Values.port) (int (add .Values.port 10000)) (include "dunlin.httpPort" . | int) -}}
+{{- $used := list (int .Values.port) (int (add .Values.port 10000)) (int .Values.probes.port) -}}
 {{- range $name, $port := include "dunlin.furtherPorts" . | fromJson -}}
 {{- if has (int $port) $used -}}
 {{- fail (printf "The %s port %d has another use: change port, probes.port, sentinel.port or sentinel.standalonePort." $name (int $port)) -}}
@@ -174,11 +166,11 @@ spec:
 {{- fail "Only load balancers obey external.sourceRanges: set external.type=LoadBalancer, or move the ranges to networkPolicy.external." -}}
 {{- end -}}
 {{- $hasPassword := or (include "dunlin.auth" .) (pick (.Values.cluster.config | default dict) "requirepass" "requirepass-file" "user" "aclfile") -}}
-{{- $isMeant := eq (dig "enabled" "auto" (.Values.auth | default dict) | toString) "false" -}}
+{{- $isMeant := eq (toString .Values.auth.enabled) "false" -}}
 {{- if and (has "LoadBalancer" (list $type .Values.service.type)) (not $hasPassword) (not $isMeant) -}}
 {{- fail "A load balancer would lead to nodes without a password: set auth.existingSecret, or auth.enabled=false if you mean that." -}}
 {{- end -}}
-{{- if and (eq $type "NodePort") (.Values.tls).enabled (not .Values.external.host) -}}
+{{- if and (eq $type "NodePort") .Values.tls.enabled (not .Values.external.host) -}}
 {{- fail "With TLS, clients outside need a name that is in the certificate: set external.host." -}}
 {{- end -}}
 {{- end -}}

@@ -3,16 +3,14 @@
 {{/*
 Passwords, certificates and tokens. Their directives are arguments of a pod and not lines of the ConfigMap, because a pod that still has its
 old volumes reads the new ConfigMap when its container restarts.
-
-Defaults are repeated here: after `helm upgrade --reuse-values` from an older chart these values are missing.
 */}}
 
 {{/* "yes" when the chart gives the nodes a password. The answer is kept, so that Kubernetes is not asked again for each shard. */}}
 {{- define "dunlin.auth" -}}
 {{- if not (hasKey . "dunlinAuth") -}}
-{{- $auth := .Values.auth | default dict -}}
+{{- $auth := .Values.auth -}}
 {{- $config := .Values.cluster.config | default dict -}}
-{{- $wanted := dig "enabled" "auto" $auth | toString -}}
+{{- $wanted := toString $auth.enabled -}}
 {{- $on := false -}}
 {{- if ne $wanted "auto" -}}
 {{- $on = eq $wanted "true" -}}
@@ -30,19 +28,11 @@ Defaults are repeated here: after `helm upgrade --reuse-values` from an older ch
 
 {{/* What all nodes must agree on to talk to each other: "none", "password", "tls" or "password,tls". */}}
 {{- define "dunlin.security" -}}
-{{- list (and (include "dunlin.auth" .) "password") (and (.Values.tls).enabled "tls") | compact | join "," | default "none" -}}
+{{- list (and (include "dunlin.auth" .) "password") (and .Values.tls.enabled "tls") | compact | join "," | default "none" -}}
 {{- end -}}
 
 {{- define "dunlin.authSecret" -}}
-{{- (.Values.auth).existingSecret | default (printf "%s-auth" (include "dunlin.fullname" .)) -}}
-{{- end -}}
-
-{{- define "dunlin.passwordKey" -}}
-{{- (.Values.auth).passwordKey | default "password" -}}
-{{- end -}}
-
-{{- define "dunlin.busSecretKey" -}}
-{{- (.Values.auth).busSecretKey | default "bus-secret" -}}
+{{- .Values.auth.existingSecret | default (printf "%s-auth" (include "dunlin.fullname" .)) -}}
 {{- end -}}
 
 {{- define "dunlin.tlsSecret" -}}
@@ -51,10 +41,6 @@ Defaults are repeated here: after `helm upgrade --reuse-values` from an older ch
 
 {{- define "dunlin.caSecret" -}}
 {{- .Values.tls.caSecret | default (include "dunlin.tlsSecret" .) -}}
-{{- end -}}
-
-{{- define "dunlin.caKey" -}}
-{{- .Values.tls.caKey | default "ca.crt" -}}
 {{- end -}}
 
 {{/* The lines of cluster.config that hold secrets, or all the others. */}}
@@ -79,24 +65,24 @@ Defaults are repeated here: after `helm upgrade --reuse-values` from an older ch
 {{- $files := list -}}
 {{- with .root -}}
 {{- if include "dunlin.auth" . -}}
-{{- $files = append $files (list (include "dunlin.authSecret" .) (include "dunlin.passwordKey" .) "password") -}}
+{{- $files = append $files (list (include "dunlin.authSecret" .) .Values.auth.passwordKey "password") -}}
 {{- if $node -}}
-{{- $files = append $files (list (include "dunlin.authSecret" .) (include "dunlin.busSecretKey" .) "bus-secret") -}}
+{{- $files = append $files (list (include "dunlin.authSecret" .) .Values.auth.busSecretKey "bus-secret") -}}
 {{- end -}}
 {{- end -}}
-{{- if and $node (.Values.auth).usersSecret -}}
-{{- $files = append $files (list .Values.auth.usersSecret (.Values.auth.usersKey | default "users.acl") "users.acl") -}}
+{{- if and $node .Values.auth.usersSecret -}}
+{{- $files = append $files (list .Values.auth.usersSecret .Values.auth.usersKey "users.acl") -}}
 {{- end -}}
 {{- if and $node (include "dunlin.secretConf" .) -}}
 {{- $files = append $files (list (printf "%s-config" (include "dunlin.fullname" .)) "secret.conf" "secret.conf") -}}
 {{- end -}}
-{{- if (.Values.tls).enabled -}}
+{{- if .Values.tls.enabled -}}
 {{- $files = append $files (list (include "dunlin.tlsSecret" .) "tls.crt" "tls.crt") -}}
 {{- $files = append $files (list (include "dunlin.tlsSecret" .) "tls.key" "tls.key") -}}
-{{- $files = append $files (list (include "dunlin.caSecret" .) (include "dunlin.caKey" .) "ca.crt") -}}
+{{- $files = append $files (list (include "dunlin.caSecret" .) .Values.tls.caKey "ca.crt") -}}
 {{- end -}}
 {{- if and (eq $.component "control-plane") .Values.controlPlane.tokensSecret -}}
-{{- $files = append $files (list .Values.controlPlane.tokensSecret (.Values.controlPlane.tokensKey | default "tokens") "tokens") -}}
+{{- $files = append $files (list .Values.controlPlane.tokensSecret .Values.controlPlane.tokensKey "tokens") -}}
 {{- end -}}
 {{- end -}}
 {{- toJson $files -}}
@@ -140,13 +126,13 @@ Defaults are repeated here: after `helm upgrade --reuse-values` from an older ch
 - --cluster-bus-secret-file
 - /etc/secrets/bus-secret
 {{- end }}
-{{- if (.Values.auth).usersSecret }}
+{{- if .Values.auth.usersSecret }}
 - --aclfile
 - /etc/secrets/users.acl
 - --aclfile-auto-reload
 - "yes"
 {{- end }}
-{{- if (.Values.tls).enabled }}
+{{- if .Values.tls.enabled }}
 - --port
 - "0"
 - --tls-port
@@ -162,7 +148,7 @@ Defaults are repeated here: after `helm upgrade --reuse-values` from an older ch
 - --tls-ca-cert-file
 - /etc/secrets/ca.crt
 - --tls-auth-clients
-- {{ get (dict "none" "no" "optional" "optional" "required" "yes") (.Values.tls.clientCertificates | default "none") | quote }}
+- {{ get (dict "none" "no" "optional" "optional" "required" "yes") .Values.tls.clientCertificates | quote }}
 - --tls-auto-reload-interval
 - "2"
 # Clients compare what they are told with the certificate, which cannot list the addresses of Services.
@@ -177,7 +163,7 @@ Defaults are repeated here: after `helm upgrade --reuse-values` from an older ch
 - --password-file
 - /etc/secrets/password
 {{- end }}
-{{- if (.Values.tls).enabled }}
+{{- if .Values.tls.enabled }}
 - --node-tls-ca
 - /etc/secrets/ca.crt
 - --node-tls-cert
@@ -189,7 +175,7 @@ Defaults are repeated here: after `helm upgrade --reuse-values` from an older ch
 
 {{- define "dunlin.controlSecurityArgs" -}}
 {{- include "dunlin.loginArgs" . }}
-{{- if (.Values.tls).enabled }}
+{{- if .Values.tls.enabled }}
 - --tls-cert
 - /etc/secrets/tls.crt
 - --tls-key
@@ -203,7 +189,7 @@ Defaults are repeated here: after `helm upgrade --reuse-values` from an older ch
 
 {{/* With these, clusterctl needs no options when `kubectl exec` starts it in the control plane's pod. */}}
 {{- define "dunlin.clusterctlEnv" -}}
-{{- if (.Values.tls).enabled }}
+{{- if .Values.tls.enabled }}
 - name: DUNLIN_TLS_CA
   value: /etc/secrets/ca.crt
 - name: DUNLIN_TLS_SERVER_NAME

@@ -34,7 +34,7 @@
 {{- else if and (gt $copies 1) (not .Values.cluster.durability) -}}
 {{- fail "cluster.minCopies has no effect yet: set cluster.durability=lossless, or remove it." -}}
 {{- end -}}
-{{- $http := include "dunlin.httpPort" . | int -}}
+{{- $http := .Values.probes.port | int -}}
 {{- if or (eq $http (int .Values.port)) (eq $http (int (add .Values.port 10000))) -}}
 {{- fail (printf "probes.port of %d is the port of clients or, 10,000 above it, of the cluster bus: choose another one." $http) -}}
 {{- end -}}
@@ -44,11 +44,11 @@
 {{- end -}}
 
 {{- define "dunlin.validateSecurity" -}}
-{{- $auth := .Values.auth | default dict -}}
-{{- $tls := .Values.tls | default dict -}}
+{{- $auth := .Values.auth -}}
+{{- $tls := .Values.tls -}}
 {{- $config := .Values.cluster.config | default dict -}}
 {{- if not (or $auth.existingSecret (eq (toString $auth.enabled) "false") (include "dunlin.canAsk" .)) -}}
-{{- fail (printf "Without access to Kubernetes, as in helm template and Argo CD, the chart can neither keep a generated password nor see whether the release has one. For a new release, set auth.existingSecret to a Secret with the keys %s and %s. For an existing release without a password, or with one in cluster.config, set auth.enabled=false, which keeps it as it is. If helm install has generated its password, set auth.existingSecret=%s-auth. To preview helm install or helm upgrade, use --dry-run=server." (include "dunlin.passwordKey" .) (include "dunlin.busSecretKey" .) (include "dunlin.fullname" .)) -}}
+{{- fail (printf "Without access to Kubernetes, as in helm template and Argo CD, the chart can neither keep a generated password nor see whether the release has one. For a new release, set auth.existingSecret to a Secret with the keys %s and %s. For an existing release without a password, or with one in cluster.config, set auth.enabled=false, which keeps it as it is. If helm install has generated its password, set auth.existingSecret=%s-auth. To preview helm install or helm upgrade, use --dry-run=server." .Values.auth.passwordKey .Values.auth.busSecretKey (include "dunlin.fullname" .)) -}}
 {{- end -}}
 {{- if include "dunlin.auth" . -}}
 {{- range $directive, $_ := pick $config "requirepass" "requirepass-file" "masterauth" "primaryauth" "masterauth-file" "cluster-bus-secret-file" -}}
@@ -60,7 +60,7 @@
 {{- else if or $auth.existingSecret $auth.usersSecret -}}
 {{- fail "auth.enabled=false lets everybody in: remove it, or remove auth.existingSecret and auth.usersSecret." -}}
 {{- end -}}
-{{- $issuer := ($tls.certManager).issuerRef -}}
+{{- $issuer := $tls.certManager.issuerRef -}}
 {{- if $tls.enabled -}}
 {{- if eq (empty $tls.existingSecret) (empty $issuer) -}}
 {{- fail "tls.enabled needs one source of certificates: set either tls.existingSecret or tls.certManager.issuerRef." -}}
@@ -68,7 +68,7 @@
 {{- range $directive, $_ := pick $config "tls-port" "tls-cluster" "tls-replication" "tls-cert-file" "tls-key-file" "tls-ca-cert-file" "tls-auth-clients" "tls-auto-reload-interval" -}}
 {{- fail (printf "cluster.config.%s follows from the values under tls: remove it." $directive) -}}
 {{- end -}}
-{{- else if or $tls.existingSecret $tls.caSecret $issuer (ne ($tls.clientCertificates | default "none") "none") -}}
+{{- else if or $tls.existingSecret $tls.caSecret $issuer (ne $tls.clientCertificates "none") -}}
 {{- fail "The values under tls have no effect yet: set tls.enabled=true, or remove them." -}}
 {{- end -}}
 {{- end -}}

@@ -1,7 +1,7 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
 {{- if include "dunlin.activePort" . }}
 {{- $check := .Values.activeCheck }}
-{{- $type := $check.type | default "NodePort" }}
+{{- $type := $check.type }}
 {{- if and $check.sourceRanges (ne $type "LoadBalancer") }}
 {{- fail "Only load balancers obey activeCheck.sourceRanges: set activeCheck.type=LoadBalancer, or remove them." }}
 {{- end }}
@@ -32,6 +32,6 @@ spec:
       port: {{ include "dunlin.activePort" . }}
       targetPort: active
       {{- if eq $type "NodePort" }}
-      nodePort: {{ add (include "dunlin.nodePortBase" . | int) 8 }}
+      nodePort: {{ add (int .Values.external.nodePortBase) 8 }}
       {{- end }}
 {{- end }}

@@ -1,13 +1,13 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
-{{- $backup := .Values.backup | default dict }}
-{{- $store := dict "root" . "claim" $backup.existingClaim "secret" ($backup.s3).caSecret }}
-{{- if and (.Values.restore).backup (.Values.import).args }}
+{{- $backup := .Values.backup }}
+{{- $store := dict "root" . "claim" $backup.existingClaim "secret" $backup.s3.caSecret }}
+{{- if and .Values.restore.backup .Values.import.args }}
 {{- fail "restore.backup and import.args would write at the same time: set one of them." }}
 {{- end }}
-{{- if and (.Values.restore).toTime (or (.Values.restore).backup (.Values.import).args) }}
+{{- if and .Values.restore.toTime (or .Values.restore.backup .Values.import.args) }}
 {{- fail "restore.toTime would write at the same time as restore.backup or import.args: set one of them." }}
 {{- end }}
-{{- if and (eq (toString ($backup.s3).sse) "AES256") ($backup.s3).kmsKeyId }}
+{{- if and (eq (toString $backup.s3.sse) "AES256") $backup.s3.kmsKeyId }}
 {{- fail "AES256 uses no KMS key: remove backup.s3.sse or backup.s3.kmsKeyId." }}
 {{- end }}
 {{- with $backup.serviceAccountAnnotations }}
@@ -26,43 +26,38 @@ metadata:
 automountServiceAccountToken: false
 {{- end }}
 {{- if $backup.schedule }}
-{{- $args := list (include "dunlin.backupPlace" .) (printf "--keep=%d" (dig "keep" 7 $backup | int)) (printf "--keep-days=%d" (int $backup.keepDays)) }}
+{{- $args := list (include "dunlin.backupPlace" .) (printf "--keep=%d" (int $backup.keep)) (printf "--keep-days=%d" (int $backup.keepDays)) (printf "--hold-days=%d" (int $backup.holdDays)) }}
 {{- range $flag, $count := dict "daily" $backup.keepDaily "weekly" $backup.keepWeekly "monthly" $backup.keepMonthly }}
 {{- if $count }}
 {{- $args = append $args (printf "--keep-%s=%d" $flag (int $count)) }}
 {{- end }}
 {{- end }}
-{{- /* The default is left out, because an image of 1.2.0 does not know the option. */}}
-{{- $hold := dig "holdDays" 30 $backup | int }}
-{{- if ne $hold 30 }}
-{{- $args = append $args (printf "--hold-days=%d" $hold) }}
-{{- end }}
 ---
 {{ include "dunlin.dataCronJob" (merge (dict "command" "backup" "args" $args "schedule" $backup.schedule) $store) }}
 {{- end }}
-{{- with (.Values.restore).backup }}
+{{- with .Values.restore.backup }}
 {{- $from := printf "%s/%s" (include "dunlin.backupPlace" $) . | trimSuffix "/newest" }}
 {{- $args := prepend ($.Values.restore.args | default list) $from }}
 ---
 {{ include "dunlin.dataJob" (merge (dict "command" "restore" "args" $args) $store) }}
 {{- end }}
-{{- if (.Values.archive).enabled }}
+{{- if .Values.archive.enabled }}
 {{- $archive := .Values.archive }}
-{{- $args := list (include "dunlin.archivePlace" .) (printf "--keep-days=%v" ($archive.keepDays | default 7)) (printf "--base-hours=%v" ($archive.baseHours | default 6)) }}
+{{- $args := list (include "dunlin.archivePlace" .) (printf "--keep-days=%v" $archive.keepDays) (printf "--base-hours=%v" $archive.baseHours) }}
 {{- $args = concat $args ($archive.args | default list) }}
 {{- $pod := dict "command" "archive" "args" $args "values" $archive "readiness" "ready" }}
 ---
 {{ include "dunlin.dataDeployment" (merge $pod $store) }}
-{{- with ($archive.rehearsal).schedule }}
+{{- with $archive.rehearsal.schedule }}
 {{- $args := prepend ($archive.rehearsal.args | default list) (include "dunlin.archivePlace" $) }}
 {{- $pod := dict "command" "rehearse" "component" "rehearsal" "args" $args "schedule" . }}
 ---
 {{ include "dunlin.dataCronJob" (merge $pod $store) }}
 {{- end }}
-{{- else if ((.Values.archive).rehearsal).schedule }}
+{{- else if .Values.archive.rehearsal.schedule }}
 {{- fail "A rehearsal restores the archive: set archive.enabled=true, or remove archive.rehearsal.schedule." }}
 {{- end }}
-{{- with (.Values.restore).toTime }}
+{{- with .Values.restore.toTime }}
 {{- $from := include "dunlin.archivePlace" $ }}
 {{- with $.Values.restore.archiveDirectory }}
 {{- $from = printf "%s/%s" (include "dunlin.backupPlace" $) . }}
@@ -71,7 +66,7 @@ automountServiceAccountToken: false
 ---
 {{ include "dunlin.dataJob" (merge (dict "command" "restore" "args" $args) $store) }}
 {{- end }}
-{{- with (.Values.import).args }}
+{{- with .Values.import.args }}
 ---
 {{ include "dunlin.dataJob" (dict "root" $ "command" "import" "args" . "claim" $.Values.import.existingClaim "secret" $.Values.import.existingSecret) }}
 {{- end }}

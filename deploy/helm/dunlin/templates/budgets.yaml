@@ -10,11 +10,11 @@
 ---
 {{ include "dunlin.budget" (dict "root" . "name" (include "dunlin.controlName" .) "component" "control-plane") }}
 {{- end }}
-{{- if (.Values.archive).enabled }}
+{{- if .Values.archive.enabled }}
 ---
 {{ include "dunlin.budget" (dict "root" . "name" (printf "%s-archive" $fullname) "component" "archive") }}
 {{- end }}
-{{- if (.Values.standby).from }}
+{{- if .Values.standby.from }}
 ---
 {{ include "dunlin.budget" (dict "root" . "name" (printf "%s-standby" $fullname) "component" "standby") }}
 {{- end }}

@@ -1,5 +1,5 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
-{{- if ((.Values.tls).certManager).issuerRef }}
+{{- if .Values.tls.certManager.issuerRef }}
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:

@@ -1,5 +1,5 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
-{{- if ((.Values.console).ingress).host }}
+{{- if .Values.console.ingress.host }}
 {{- if not (include "dunlin.consolePort" .) }}
 {{- fail "console.ingress.host needs console.enabled and controlPlane.enabled" }}
 {{- end }}

@@ -1,8 +1,8 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
-{{- $metrics := .Values.metrics | default dict }}
+{{- $metrics := .Values.metrics }}
 {{- $labels := include "dunlin.labels" . | fromYaml }}
 {{- $job := include "dunlin.metricsJob" . }}
-{{- if ($metrics.serviceMonitor).enabled }}
+{{- if $metrics.serviceMonitor.enabled }}
 ---
 # The only Service with the HTTP port, so that each pod is scraped once. Its name becomes the label `job`.
 apiVersion: v1
@@ -20,7 +20,7 @@ spec:
     {{- include "dunlin.selector" . | nindent 4 }}
   ports:
     - name: http
-      port: {{ include "dunlin.httpPort" . }}
+      port: {{ .Values.probes.port }}
       targetPort: http
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -51,8 +51,8 @@ spec:
           regex: (archive|standby)
           targetLabel: component
 {{- end }}
-{{- if ($metrics.rules).enabled }}
-{{- if not ($metrics.serviceMonitor).enabled }}
+{{- if $metrics.rules.enabled }}
+{{- if not $metrics.serviceMonitor.enabled }}
 {{- fail "metrics.rules watch what the ServiceMonitor collects: set metrics.serviceMonitor.enabled=true." }}
 {{- end }}
 ---
@@ -68,7 +68,7 @@ spec:
   groups:
     {{- append $common.groups (include "dunlin.releaseAlerts" . | fromYaml) | toYaml | nindent 4 }}
 {{- end }}
-{{- if ($metrics.dashboard).enabled }}
+{{- if $metrics.dashboard.enabled }}
 ---
 apiVersion: v1
 kind: ConfigMap

@@ -1,7 +1,7 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
 {{- if .Values.networkPolicy.enabled }}
 {{- $monitors := .Values.networkPolicy.monitors }}
-{{- if and (not $monitors) ((.Values.metrics).serviceMonitor).enabled }}
+{{- if and (not $monitors) .Values.metrics.serviceMonitor.enabled }}
 {{- $monitors = fromYamlArray "[{namespaceSelector: {}, podSelector: {matchExpressions: [{key: app.kubernetes.io/name, operator: In, values: [prometheus, prometheus-agent]}]}}]" }}
 {{- end }}
 # Probes need no rule: a machine always reaches its own pods.
@@ -54,7 +54,7 @@ spec:
           port: replica
         - protocol: TCP
           port: sentinel
-        {{- if (.Values.sentinel).standalonePort }}
+        {{- if .Values.sentinel.standalonePort }}
         - protocol: TCP
           port: standalone
         {{- end }}
@@ -82,7 +82,7 @@ spec:
           port: http
         {{- with include "dunlin.tunnelPort" $ }}{{ . | nindent 8 }}{{ end }}
     {{- end }}
-{{- if or (.Values.archive).enabled (.Values.standby).from }}
+{{- if or .Values.archive.enabled .Values.standby.from }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

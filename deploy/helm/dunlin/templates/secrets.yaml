@@ -1,5 +1,5 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
-{{- if and (include "dunlin.auth" .) (not (.Values.auth).existingSecret) }}
+{{- if and (include "dunlin.auth" .) (not .Values.auth.existingSecret) }}
 {{- $name := include "dunlin.authSecret" . }}
 {{- $existing := (lookup "v1" "Secret" .Release.Namespace $name).data | default dict }}
 ---
@@ -16,7 +16,7 @@ metadata:
     {{- . | nindent 4 }}
   {{- end }}
 data:
-  {{- range list (include "dunlin.passwordKey" .) (include "dunlin.busSecretKey" .) | uniq }}
+  {{- range list .Values.auth.passwordKey .Values.auth.busSecretKey | uniq }}
   {{ quote . }}: {{ get $existing . | default (randAlphaNum 40 | b64enc) | quote }}
   {{- end }}
 {{- end }}

@@ -39,7 +39,7 @@ spec:
     app.kubernetes.io/component: node
   ports:
     - name: sentinel
-      port: {{ include "dunlin.sentinelPort" . }}
+      port: {{ .Values.sentinel.port }}
       targetPort: sentinel
 ---
 # For reads. Pods change their roles, so the primary is one of the endpoints; its replica port refuses writes too.
@@ -143,11 +143,11 @@ spec:
     - name: grpc
       port: {{ .Values.controlPlane.port }}
       targetPort: grpc
-      appProtocol: {{ if (.Values.tls).enabled }}tls{{ else }}kubernetes.io/h2c{{ end }}
+      appProtocol: {{ if .Values.tls.enabled }}tls{{ else }}kubernetes.io/h2c{{ end }}
     {{- if include "dunlin.consolePort" . }}
     - name: console
       port: {{ include "dunlin.consolePort" . }}
       targetPort: console
-      appProtocol: {{ if (.Values.tls).enabled }}https{{ else }}http{{ end }}
+      appProtocol: {{ if .Values.tls.enabled }}https{{ else }}http{{ end }}
     {{- end }}
 {{- end }}

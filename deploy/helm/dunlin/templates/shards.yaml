@@ -125,7 +125,7 @@ spec:
             - name: bus
               containerPort: {{ add .Values.port 10000 }}
             - name: http
-              containerPort: {{ include "dunlin.httpPort" . }}
+              containerPort: {{ .Values.probes.port }}
             {{- with include "dunlin.activePort" . }}
             - name: active
               containerPort: {{ . }}
@@ -149,7 +149,7 @@ spec:
           # A replica that is not in sync is not ready, because it could not take over.
           readinessProbe:
             {{- include "dunlin.probe" (dict "check" "ready") | nindent 12 }}
-            periodSeconds: {{ .Values.probes.readinessPeriodSeconds | default 2 }}
+            periodSeconds: {{ .Values.probes.readinessPeriodSeconds }}
             timeoutSeconds: {{ $timeout }}
             failureThreshold: 2
           resources:

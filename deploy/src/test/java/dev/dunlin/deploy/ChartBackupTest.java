@@ -43,7 +43,7 @@ class ChartBackupTest {
                         .set("backup.existingClaim", "safe");
         assertThat(arguments(backupPod(helm.render())))
                 .filteredOn(argument -> argument.matches("--(keep|hold).*"))
-                .containsExactly("--keep=7", "--keep-days=0");
+                .containsExactly("--keep=7", "--keep-days=0", "--hold-days=30");
 
         var chart =
                 helm.set("backup.keepDaily", "7")

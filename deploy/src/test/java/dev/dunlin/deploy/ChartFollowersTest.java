@@ -248,25 +248,15 @@ class ChartFollowersTest {
     }
 
     @Test
-    void givenTheValuesOfAChartBefore_whenReused_thenWhatIsNewHasItsDefault() {
+    void givenTheValuesOf130OrEmptyMapsAndLists_whenRendered_thenNothingChanges() {
         Chart installed =
                 helm.set("backup.schedule", "@daily").set("restore.toTime", "latest").render();
         for (String section : List.of("archive.", "standby.", "backup.")) {
-            List.of("podLabels", "podAnnotations", "affinity", "scratch")
-                    .forEach(added -> helm.set(section + added, "null"));
+            List.of("podLabels", "podAnnotations", "affinity")
+                    .forEach(empty -> helm.set(section + empty, "null"));
         }
-        List.of(
-                        "activeCheck",
-                        "archive.args",
-                        "archive.directory",
-                        "archive.rehearsal",
-                        "restore.archiveDirectory",
-                        "standby.readyNeedsPartner",
-                        "standby.requireRole",
-                        "standby.remoteDemotion",
-                        "controlPlane.podLabels",
-                        "controlPlane.podAnnotations")
-                .forEach(added -> helm.set(added, "null"));
+        List.of("restore.attempt", "import.attempt", "archive.args", "cluster.config")
+                .forEach(missing -> helm.set(missing, "null"));
 
         assertThat(helm.given(installed.stored()).render().objects())
                 .isEqualTo(installed.objects());

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.marcnuri.helm.LintResult;
-import dev.dunlin.testkit.Words;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -309,21 +308,12 @@ class ChartTest {
                                         .get("dunlin.io/update-strategy")));
     }
 
-    @Test
-    void givenTheValuesOfAChartBefore_whenReused_thenWhatIsNewHasItsDefault() {
-        Chart installed = Chart.rendered(DEFAULT);
-        HelmTemplate reused = Chart.helm(DEFAULT).given(installed.stored());
-        for (String added :
-                List.of(
-                        Words.of(
-                                "probes.port probes.readinessPeriodSeconds auth tls metrics logFormat userId backup"
-                                        + " persistence.initialSize controlPlane.podManagementPolicy networkPolicy.monitors controlPlane.tokensSecret"
-                                        + " networkPolicy.istioAmbient sentinel.standalonePort"
-                                        + " controlPlane.tokensKey console memory.directMiB controlPlane.kubernetes controlPlane.serviceAccountName"))) {
-            reused.set(added, "null");
-        }
-
-        assertThat(reused.render().objects()).isEqualTo(installed.objects());
+    @ParameterizedTest
+    @ValueSource(strings = {"auth", "auth.enabled", "probes.port", "controlPlane.kubernetes"})
+    void givenAValueThatIsRemoved_whenRendered_thenTheSchemaAsksForIt(String value) {
+        assertThatThrownBy(Chart.helm(DEFAULT).set(value, "null")::call)
+                .hasMessageContaining("values don't meet the specifications of the schema")
+                .hasMessageContaining(value.substring(value.indexOf('.') + 1));
     }
 
     @Test
