@@ -137,7 +137,7 @@ persistence:
   whenDeleted: Retain
 
 backup:
-  # -- When to back up all data, as a cron schedule such as "0 2 * * *"; empty means never.
+  # -- When to back up all data, as a cron schedule in UTC such as "0 2 * * *"; empty means never.
   schedule: ""
   # -- How many of the newest backups stay. If this and the next four values are 0, all do.
   keep: 7
@@ -219,7 +219,7 @@ archive:
     # -- Its storage class; empty means the cluster's default.
     storageClass: ""
   rehearsal:
-    # -- When to load the newest restore point into a temporary node, as a cron schedule; empty means never.
+    # -- When to load the newest restore point into a temporary node, as a cron schedule in UTC; empty means never.
     schedule: ""
     # -- Further options of `clusterctl rehearse`, such as [--replay-memory=128].
     args: []

@@ -267,6 +267,8 @@ metadata:
     app.kubernetes.io/component: {{ .component | default .command }}
 spec:
   schedule: {{ .schedule | quote }}
+  # The controller's own zone may have summer time, which skips an hour and repeats another.
+  timeZone: Etc/UTC
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:

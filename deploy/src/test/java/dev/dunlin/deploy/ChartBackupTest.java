@@ -36,6 +36,13 @@ class ChartBackupTest {
     }
 
     @Test
+    void givenSchedules_whenRendered_thenSummerTimeSkipsNoRun() {
+        assertThat(Chart.helm("alerts.yaml").set("archive.rehearsal.schedule", "0 2 * * *").render().all(CronJob.class))
+                .map(job -> job.getSpec().getTimeZone())
+                .containsExactly("Etc/UTC", "Etc/UTC");
+    }
+
+    @Test
     void givenRetentionValues_whenRendered_thenOnlyThoseThatAreSetBecomeOptions() {
         var helm =
                 Chart.helm("secure.yaml")
