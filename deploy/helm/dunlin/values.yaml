@@ -98,7 +98,7 @@ metrics:
     # -- Labels by which your Prometheus selects it.
     labels: {}
   dashboard:
-    # -- A ConfigMap with the Grafana dashboard. It shows all releases, so turn it on in only one.
+    # -- A ConfigMap with a Grafana dashboard, which opens with this release and can show the others too.
     enabled: false
     # -- Labels by which Grafana's sidecar finds it; empty means {grafana_dashboard: "1"}.
     labels: {}

@@ -78,6 +78,15 @@ metadata:
   labels:
     {{- merge dict ($metrics.dashboard.labels | default (dict "grafana_dashboard" "1")) $labels | toYaml | nindent 4 }}
 data:
-  dunlin.json: |
-    {{- .Files.Get "files/dashboard.json" | trim | nindent 4 }}
+  {{- /* Grafana's sidecar puts the files of all releases into one directory, and Grafana needs a different uid and title in each. */}}
+  {{- $id := printf "%s.%s" .Release.Namespace (include "dunlin.fullname" .) }}
+  {{- $dashboard := .Files.Get "files/dashboard.json" | mustFromJson }}
+  {{- $_ := set $dashboard "uid" (printf "dunlin-%s" (sha256sum $id | trunc 16)) }}
+  {{- $_ = set $dashboard "title" (printf "Dunlin: %s/%s" .Release.Namespace (include "dunlin.fullname" .)) }}
+  {{- range $variable := $dashboard.templating.list }}
+  {{- with get (dict "namespace" $.Release.Namespace "job" $job) $variable.name }}
+  {{- $_ = set $variable "current" (dict "text" . "value" .) }}
+  {{- end }}
+  {{- end }}
+  {{ $id }}.json: {{ toJson $dashboard | quote }}
 {{- end }}

@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// What the chart gives to Prometheus and Grafana.
 class ChartMonitoringTest {
     private static final String JOB = "orders-db-dunlin-metrics";
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Chart chart = Chart.rendered("secure.yaml");
 
@@ -87,11 +89,34 @@ class ChartMonitoringTest {
     }
 
     @Test
-    void givenADashboard_whenRendered_thenGrafanasSidecarFindsTheFile() throws IOException {
+    void givenADashboard_whenRendered_thenGrafanasSidecarFindsTheFile() {
         ConfigMap dashboard = chart.named(ConfigMap.class, "orders-db-dunlin-dashboard");
 
         assertThat(dashboard.getMetadata().getLabels()).containsEntry("grafana_dashboard", "1");
-        assertThat(dashboard.getData())
-                .containsValue(Files.readString(Chart.FOLDER.resolve("files/dashboard.json")));
+        assertThat(dashboard.getData()).containsOnlyKeys("shop.orders-db-dunlin.json");
+        JsonNode file = JSON.readTree(Chart.FOLDER.resolve("files/dashboard.json"));
+        assertThat(dashboard(chart).get("panels")).isEqualTo(file.get("panels"));
+    }
+
+    @Test
+    void givenTwoReleases_whenRendered_thenEachHasItsOwnDashboard() {
+        JsonNode own = dashboard(chart);
+        JsonNode other = dashboard(Chart.helm("secure.yaml").withName("other").render());
+
+        assertThat(own.path("uid").asString())
+                .hasSizeLessThanOrEqualTo(40)
+                .isNotEqualTo(other.path("uid").asString());
+        assertThat(own.get("title")).isNotEqualTo(other.get("title"));
+        assertThat(own.at("/templating/list").findValuesAsString("value"))
+                .containsExactly(Chart.NAMESPACE, JOB, "$__all");
+    }
+
+    private static JsonNode dashboard(Chart chart) {
+        return chart.all(ConfigMap.class).stream()
+                .filter(map -> map.getMetadata().getLabels().containsKey("grafana_dashboard"))
+                .flatMap(map -> map.getData().values().stream())
+                .map(JSON::readTree)
+                .findFirst()
+                .orElseThrow();
     }
 }
