@@ -56,6 +56,15 @@ Parallel
 {{- end -}}
 
 {{/*
+"yes" for a release whose stored revisions contain its generated password. The Secret has to stay in its revisions: Helm may delete an object
+that leaves them, and Helm 3 refuses a rollback that brings one back while it exists.
+*/}}
+{{- define "dunlin.passwordInRevisions" -}}
+{{- $running := lookup "v1" "ConfigMap" .Release.Namespace (include "dunlin.fullname" .) -}}
+{{- if and (contains "password" (include "dunlin.runningSecurity" .)) (not (dig "metadata" "annotations" "dunlin.io/secret-hooks" "" $running)) }}yes{{ end -}}
+{{- end -}}
+
+{{/*
 The release before 1.3.0 that the nodes still run, if any. The StatefulSet's label names the last chart, but the pods follow only later, and
 image.tag may hold them back. Their tags count only until the first chart after 1.x, because users may have numbers of their own.
 */}}

@@ -35,6 +35,32 @@ old volumes reads the new ConfigMap when its container restarts.
 {{- .Values.auth.existingSecret | default (printf "%s-auth" (include "dunlin.fullname" .)) -}}
 {{- end -}}
 
+{{/* The Secret `name` with `data` in base64, and `annotations` as YAML. */}}
+{{- define "dunlin.secret" -}}
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ .name }}
+  namespace: {{ .root.Release.Namespace }}
+  labels:
+    {{- include "dunlin.labels" .root | nindent 4 }}
+  {{- with trim .annotations }}
+  annotations:
+    {{- . | nindent 4 }}
+  {{- end }}
+data:
+  {{- toYaml .data | nindent 2 }}
+{{- end -}}
+
+{{/*
+The annotations of a Secret that the chart generates, and that then belongs to the user. A hook is part of no revision, so no rollback can bring
+back what the user has replaced. Helm recreates a hook each time that it is rendered, so render it only if something is missing.
+*/}}
+{{- define "dunlin.generated" -}}
+helm.sh/hook: pre-install,pre-upgrade
+dunlin.io/generated: "yes"
+{{- end -}}
+
 {{- define "dunlin.tlsSecret" -}}
 {{- .Values.tls.existingSecret | default (printf "%s-tls" (include "dunlin.fullname" .)) -}}
 {{- end -}}

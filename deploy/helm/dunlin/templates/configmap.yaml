@@ -14,6 +14,9 @@ metadata:
     {{- include "dunlin.labels" . | nindent 4 }}
   annotations:
     dunlin.io/security: {{ include "dunlin.security" . }}
+    {{- if not (include "dunlin.passwordInRevisions" .) }}
+    dunlin.io/secret-hooks: "yes"
+    {{- end }}
     {{- if include "dunlin.hasDatabases" . }}
     dunlin.io/databases: "yes"
     {{- end }}

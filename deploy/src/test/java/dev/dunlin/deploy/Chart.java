@@ -3,6 +3,7 @@ package dev.dunlin.deploy;
 
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.LintResult;
+import dev.dunlin.testkit.Io;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
@@ -49,6 +50,9 @@ final class Chart {
     static final String RELEASE = "orders-db";
     static final String NAMESPACE = "shop";
 
+    private static final Path WITH_SECRETS =
+            Io.get(() -> copyWithout("helm.sh/hook: pre-.*", Files.createTempDirectory(Path.of("target"), "chart")));
+
     private static final Map<String, Class<? extends HasMetadata>> KINDS =
             Map.ofEntries(
                     Map.entry("apps/v1/Deployment", Deployment.class),
@@ -91,8 +95,20 @@ final class Chart {
     }
 
     /// A Helm command to which a test can add values; calling it throws Helm's error message.
+    ///
+    /// It renders all that an installation creates, the generated Secrets included.
     static HelmTemplate helm(String values) {
+        return helm(WITH_SECRETS, values);
+    }
+
+    /// Renders what Helm stores as a revision, and applies again in a rollback.
+    static HelmTemplate revision(String values) {
         return helm(FOLDER, values);
+    }
+
+    /// Also renders the pod of `helm test`.
+    static HelmTemplate withTestPod(String values, Path temp) throws IOException {
+        return helm(copyWithout("helm.sh/hook: .*", temp), values);
     }
 
     private static HelmTemplate helm(Path chart, String values) {
@@ -100,16 +116,16 @@ final class Chart {
                 .withValuesFile(Path.of("src/test/resources/values", values));
     }
 
-    /// The library leaves hooks out. This renders a copy of the chart, in which the pod of `helm test` is an ordinary one.
-    static HelmTemplate withTestPod(String values, Path temp) throws IOException {
+    /// The library leaves hooks out. In this copy of the chart, those that match `hooks` are ordinary objects.
+    private static Path copyWithout(String hooks, Path directory) throws IOException {
         try (Stream<Path> files = Files.walk(FOLDER)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Path copy = temp.resolve(file);
+                Path copy = directory.resolve(file);
                 Files.createDirectories(copy.getParent());
-                Files.writeString(copy, Files.readString(file).replace("helm.sh/hook: test", ""));
+                Files.writeString(copy, Files.readString(file).replaceAll(hooks, ""));
             }
         }
-        return helm(temp.resolve(FOLDER), values);
+        return directory.resolve(FOLDER);
     }
 
     static LintResult lint() {

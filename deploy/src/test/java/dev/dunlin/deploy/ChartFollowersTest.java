@@ -249,6 +249,7 @@ class ChartFollowersTest {
 
     @Test
     void givenTheValuesOf130OrEmptyMapsAndLists_whenRendered_thenNothingChanges() {
+        helm.set("auth.existingSecret", "login");
         Chart installed =
                 helm.set("backup.schedule", "@daily").set("restore.toTime", "latest").render();
         for (String section : List.of("archive.", "standby.", "backup.")) {

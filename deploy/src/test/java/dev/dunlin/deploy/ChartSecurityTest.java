@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.marcnuri.helm.DryRun;
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.io.IOException;
 import java.util.List;
@@ -17,6 +18,7 @@ import tools.jackson.databind.JsonNode;
 /// Which clusters get a password, and where secrets end up.
 class ChartSecurityTest {
     private static final String PASSWORD = "/etc/secrets/password";
+    private static final String AUTH = "orders-db-dunlin-auth";
     private static final String CONFIG_MAP = "/api/v1/namespaces/shop/configmaps/orders-db-dunlin";
     private static final Map<String, String> OLDER_RELEASE =
             Map.of(
@@ -40,13 +42,40 @@ class ChartSecurityTest {
     }
 
     @Test
-    void givenAPasswordFromTheChart_whenUpgraded_thenNothingChanges() throws IOException {
-        String installed = helm.call();
-
-        assertThat(helm.given(Chart.strict(installed).stored()).call()).isEqualTo(installed);
+    void givenAPasswordFromTheChart_whenUpgraded_thenNothingChangesAndTheSecretIsLeftAlone() {
+        assertThat(helm.given(helm.render().stored()).render().objects())
+                .isEqualTo(Chart.revision("default.yaml").render().objects())
+                .noneMatch(Secret.class::isInstance);
         assertThat(helm.notes())
                 .contains("get secret orders-db-dunlin-auth")
                 .doesNotContain("ACTION", "WARNING");
+    }
+
+    @Test
+    void givenAnotherKeyForThePassword_whenUpgraded_thenOnlyThatIsGenerated() {
+        Chart installed = helm.render();
+
+        Chart upgraded = helm.given(installed.stored()).set("auth.passwordKey", "new").render();
+
+        assertThat(upgraded.named(Secret.class, AUTH).getData())
+                .containsAllEntriesOf(installed.named(Secret.class, AUTH).getData())
+                .containsKey("new");
+    }
+
+    @Test
+    void givenAPasswordInStoredRevisions_whenUpgradedTwice_thenHelmDoesNotDeleteIt() {
+        Chart chart = helm.render();
+        Map<String, String> password = chart.named(Secret.class, AUTH).getData();
+        chart.named(ConfigMap.class, "orders-db-dunlin")
+                .getMetadata()
+                .getAnnotations()
+                .remove("dunlin.io/secret-hooks");
+
+        for (int upgrade = 0; upgrade < 2; upgrade++) {
+            chart = Chart.revision("default.yaml").given(chart.stored()).render();
+
+            assertThat(chart.named(Secret.class, AUTH).getData()).isEqualTo(password);
+        }
     }
 
     @Test

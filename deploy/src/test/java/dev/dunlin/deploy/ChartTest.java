@@ -515,7 +515,6 @@ class ChartTest {
                         "Role orders-db-dunlin-shard-2",
                         "RoleBinding orders-db-dunlin-shard-2",
                         "ConfigMap orders-db-dunlin",
-                        "Secret orders-db-dunlin-auth",
                         "ServiceAccount orders-db-dunlin")
                 .doesNotContain("StatefulSet orders-db-dunlin-control");
         assertThat(Chart.rendered(SMALLEST).objects()).noneMatch(ChartTest::isKept);
