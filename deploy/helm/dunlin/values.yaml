@@ -69,6 +69,7 @@ auth:
 
 tls:
   # -- Use TLS, and only TLS, for clients, replication, the cluster bus and the control plane. Probes and metrics stay plain HTTP.
+  # -- Without `existingSecret` and `certManager`, the chart generates a certificate for ten years, in a Secret whose name ends in -tls.
   enabled: false
   # -- A Secret with tls.crt and tls.key. The certificate must be for servers and clients, and for the name *.NAMESPACE.svc.DOMAIN.
   existingSecret: ""

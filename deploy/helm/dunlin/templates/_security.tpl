@@ -65,6 +65,25 @@ dunlin.io/generated: "yes"
 {{- .Values.tls.existingSecret | default (printf "%s-tls" (include "dunlin.fullname" .)) -}}
 {{- end -}}
 
+{{- define "dunlin.generatesCertificate" -}}
+{{- if and .Values.tls.enabled (not (or .Values.tls.existingSecret .Values.tls.certManager.issuerRef)) }}yes{{ end -}}
+{{- end -}}
+
+{{/* The names in the certificate, as a YAML list. A list of the pods' names would lack those of a shard that is still being drained. */}}
+{{- define "dunlin.certificateNames" -}}
+- "*.{{ .Release.Namespace }}.svc.{{ .Values.cluster.domain }}"
+{{- if eq (include "dunlin.externalType" .) "LoadBalancer" }}
+- "*.{{ .Values.external.domain }}"
+{{- else if include "dunlin.externalType" . }}
+- {{ .Values.external.host | quote }}
+{{- end }}
+{{- range list (include "dunlin.fullname" .) (include "dunlin.controlName" .) }}
+- {{ quote . }}
+- {{ . }}.{{ $.Release.Namespace }}
+- {{ . }}.{{ $.Release.Namespace }}.svc
+{{- end }}
+{{- end -}}
+
 {{- define "dunlin.caSecret" -}}
 {{- .Values.tls.caSecret | default (include "dunlin.tlsSecret" .) -}}
 {{- end -}}

@@ -62,13 +62,27 @@
 {{- end -}}
 {{- $issuer := $tls.certManager.issuerRef -}}
 {{- if $tls.enabled -}}
-{{- if eq (empty $tls.existingSecret) (empty $issuer) -}}
+{{- if and $tls.existingSecret $issuer -}}
 {{- fail "tls.enabled needs one source of certificates: set either tls.existingSecret or tls.certManager.issuerRef." -}}
+{{- end -}}
+{{- with and (include "dunlin.generatesCertificate" .) (include "dunlin.whyOwnCertificate" .) -}}
+{{- fail (printf "The chart cannot generate the certificate, because %s: set either tls.existingSecret or tls.certManager.issuerRef." .) -}}
 {{- end -}}
 {{- range $directive, $_ := pick $config "tls-port" "tls-cluster" "tls-replication" "tls-cert-file" "tls-key-file" "tls-ca-cert-file" "tls-auth-clients" "tls-auto-reload-interval" -}}
 {{- fail (printf "cluster.config.%s follows from the values under tls: remove it." $directive) -}}
 {{- end -}}
 {{- else if or $tls.existingSecret $tls.caSecret $issuer (ne $tls.clientCertificates "none") -}}
 {{- fail "The values under tls have no effect yet: set tls.enabled=true, or remove them." -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Why a certificate that is generated once will not do; empty if it will. A second CA would cut restarted nodes off from the others. */}}
+{{- define "dunlin.whyOwnCertificate" -}}
+{{- $secret := lookup "v1" "Secret" .Release.Namespace (include "dunlin.tlsSecret" .) -}}
+{{- $hasOne := or $secret (contains "tls" (include "dunlin.runningSecurity" .)) -}}
+{{- if not (include "dunlin.canAsk" .) -}}helm template and Argo CD would get a new one each time
+{{- else if and $hasOne (not (dig "metadata" "annotations" "dunlin.io/generated" "" $secret)) -}}the release already has another one
+{{- else if or .Values.tls.caSecret (ne .Values.tls.clientCertificates "none") -}}tls.caSecret and tls.clientCertificates need a CA of your own
+{{- else if .Values.external.enabled -}}it could not be reissued when the external names change
 {{- end -}}
 {{- end -}}

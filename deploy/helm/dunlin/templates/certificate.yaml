@@ -23,18 +23,7 @@ spec:
   {{- end }}
   commonName: {{ include "dunlin.fullname" . }}
   dnsNames:
-    # A list of the pods' names would lack those of a shard that is still being drained.
-    - "*.{{ .Release.Namespace }}.svc.{{ .Values.cluster.domain }}"
-    {{- if eq (include "dunlin.externalType" .) "LoadBalancer" }}
-    - "*.{{ .Values.external.domain }}"
-    {{- else if include "dunlin.externalType" . }}
-    - {{ .Values.external.host | quote }}
-    {{- end }}
-    {{- range list (include "dunlin.fullname" .) (include "dunlin.controlName" .) }}
-    - {{ . }}
-    - {{ . }}.{{ $.Release.Namespace }}
-    - {{ . }}.{{ $.Release.Namespace }}.svc
-    {{- end }}
+    {{- include "dunlin.certificateNames" . | nindent 4 }}
   # Nodes are each other's clients.
   usages: [digital signature, server auth, client auth]
   privateKey:
@@ -42,4 +31,12 @@ spec:
     size: 256
     encoding: PKCS8
     rotationPolicy: Always
+{{- else if and (include "dunlin.generatesCertificate" .) (not (lookup "v1" "Secret" .Release.Namespace (include "dunlin.tlsSecret" .))) }}
+{{- $name := include "dunlin.fullname" . }}
+{{- $days := 3650 }}
+{{- $ca := genCAWithKey (printf "%s-ca" $name) $days (genPrivateKey "ecdsa") }}
+{{- $certificate := genSignedCertWithKey $name nil (include "dunlin.certificateNames" . | fromYamlArray) $days $ca (genPrivateKey "ecdsa") }}
+{{- $data := dict "tls.crt" (b64enc $certificate.Cert) "tls.key" (b64enc $certificate.Key) .Values.tls.caKey (b64enc $ca.Cert) }}
+# The CA's key is stored nowhere, so nobody can issue another certificate that nodes and clients trust.
+{{ include "dunlin.secret" (dict "root" . "name" (include "dunlin.tlsSecret" .) "data" $data "annotations" (include "dunlin.generated" .)) }}
 {{- end }}

@@ -1,13 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.deploy;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.marcnuri.helm.DryRun;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Secret;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -165,6 +171,34 @@ class ChartSecurityTest {
                 .contains("server auth", "client auth");
     }
 
+    @Test
+    void givenTlsAlone_whenInstalledAndUpgraded_thenOneCertificateIsGeneratedForAllPods()
+            throws IOException, GeneralSecurityException {
+        String installed = helm.set("tls.enabled", true).call();
+        Map<String, String> files = nodeFiles(installed);
+        X509Certificate certificate = certificate(files, "tls.crt");
+
+        certificate.verify(certificate(files, "ca.crt").getPublicKey());
+        assertThat(certificate.getSubjectAlternativeNames())
+                .contains(List.of(2, "*.shop.svc.cluster.local"), List.of(2, "orders-db-dunlin"));
+        assertThat(certificate.getExtendedKeyUsage())
+                .as("server and client")
+                .containsExactlyInAnyOrder("1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2");
+        assertThat(helm.given(Chart.strict(installed).stored()).render().all(Secret.class)).isEmpty();
+    }
+
+    @Test
+    void givenACertificateThatCouldNotStay_whenItWouldBeGenerated_thenThatIsRefused() {
+        helm.set("tls.enabled", true).set("auth.existingSecret", "login");
+
+        assertThatThrownBy(helm.given(Chart.rendered("secure.yaml").stored())::call)
+                .hasMessageContaining("the release already has another one");
+        assertThatThrownBy(helm.withoutLookups()::call)
+                .hasMessageContaining("would get a new one each time");
+        helm.given(Map.of()).set("external.enabled", true).set("external.host", "example.com");
+        assertThatThrownBy(helm::call).hasMessageContaining("when the external names change");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "auth.enabled, false, lets everybody in",
@@ -172,7 +206,7 @@ class ChartSecurityTest {
         "cluster.config.user, x, must hold all users",
         "cluster.config.tls-auth-clients, no, follows from the values under tls",
         "tls.enabled, false, set tls.enabled=true",
-        "tls.existingSecret, null, one source of certificates",
+        "tls.existingSecret, null, need a CA of your own",
         "tls.certManager.issuerRef.name, ours, one source of certificates",
         "tls.clientCertificates, yes, schema",
         "auth.password, x, schema",
@@ -182,6 +216,13 @@ class ChartSecurityTest {
             String name, String value, String message) {
         assertThatThrownBy(() -> Chart.helm("secure.yaml").set(name, value).call())
                 .hasMessageContaining(message);
+    }
+
+    private static X509Certificate certificate(Map<String, String> files, String name)
+            throws GeneralSecurityException {
+        byte[] pem = requireNonNull(files.get("/etc/secrets/" + name)).getBytes(US_ASCII);
+        return (X509Certificate)
+                CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(pem));
     }
 
     private static Map<String, String> nodeFiles(String manifests) throws IOException {
