@@ -138,10 +138,10 @@ variable "node_cpu" {
 }
 
 variable "persistence" {
-  description = "Volumes of the nodes."
+  description = "Volumes of the nodes. Without a size, those of a new cluster follow node_memory."
   type = object({
     enabled      = optional(bool, true)
-    size         = optional(string, "8Gi")
+    size         = optional(string, "")
     storageClass = optional(string, "")
   })
   default  = {}

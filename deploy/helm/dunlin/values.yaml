@@ -126,8 +126,9 @@ resources:
 persistence:
   # -- Keep each pod's data and identity on its own volume. Without it, a pod that moves is a new, empty node.
   enabled: true
-  # -- Size of each volume; twice `maxmemory` leaves room for a rewrite. It can be raised if the storage class lets volumes grow.
-  size: 8Gi
+  # -- Size of each volume, which should be three times `maxmemory` plus 5 GB. It can be raised if the storage class lets volumes grow.
+  # -- Empty means that size in a release that `helm install` creates on new volumes, and 8Gi in all others.
+  size: ""
   # -- For `helm template` and Argo CD: before you raise `size`, put its first value here. Volumes start at this size, and then grow.
   initialSize: ""
   # -- Storage class; empty means the cluster's default.
@@ -190,7 +191,7 @@ backup:
   # -- Their affinity. Each list in it replaces the chart's list of the same name.
   affinity: {}
   scratch:
-    # -- Size of a volume for each pod's temporary files, which is deleted with the pod; empty means the machine's disk.
+    # -- Size of a volume for each pod's temporary files, which is deleted with the pod; auto means `maxmemory` plus 16 GiB for each shard, and empty the machine's disk.
     size: ""
     # -- Its storage class; empty means the cluster's default.
     storageClass: ""
@@ -215,7 +216,7 @@ archive:
   # -- Their affinity. Each list in it replaces the chart's list of the same name.
   affinity: {}
   scratch:
-    # -- Size of a volume for each pod's temporary files, which is deleted with the pod; empty means the machine's disk.
+    # -- Size of a volume for each pod's temporary files, which is deleted with the pod; auto means `maxmemory` plus 16 GiB for each shard, and empty the machine's disk.
     size: ""
     # -- Its storage class; empty means the cluster's default.
     storageClass: ""
@@ -252,7 +253,7 @@ standby:
   # -- Their affinity. Each list in it replaces the chart's list of the same name.
   affinity: {}
   scratch:
-    # -- Size of a volume for each pod's temporary files, which is deleted with the pod; empty means the machine's disk.
+    # -- Size of a volume for each pod's temporary files, which is deleted with the pod; auto means `maxmemory` plus 16 GiB for each shard, and empty the machine's disk.
     size: ""
     # -- Its storage class; empty means the cluster's default.
     storageClass: ""

@@ -178,7 +178,7 @@ spec:
         {{- end }}
   volumes:
     - name: tmp
-      {{- include "dunlin.scratchVolume" $values.scratch | nindent 6 }}
+      {{- include "dunlin.scratchVolume" (merge (dict "root" $root) $values.scratch) | nindent 6 }}
     {{- with include "dunlin.secretVolume" $secrets }}
     {{- . | nindent 4 }}
     {{- end }}
@@ -215,6 +215,8 @@ spec:
 {{/* The kubelet does not count deleted files that are still open, so a size limit on an emptyDir would not hold. */}}
 {{- define "dunlin.scratchVolume" -}}
 {{- if .size -}}
+{{- /* For each shard, a follower stores a snapshot and queues up to 16 GiB of log. */ -}}
+{{- $auto := include "dunlin.gibibytes" (mul .root.Values.cluster.shards (add (include "dunlin.maxmemory" .root) (mul 16 1073741824))) -}}
 ephemeral:
   volumeClaimTemplate:
     spec:
@@ -224,7 +226,7 @@ ephemeral:
       {{- end }}
       resources:
         requests:
-          storage: {{ .size | quote }}
+          storage: {{ eq .size "auto" | ternary $auto .size | quote }}
 {{- else if .storageClass -}}
 {{- fail "scratch.storageClass has no effect yet: set scratch.size beside it, or remove it." -}}
 {{- else -}}

@@ -28,9 +28,28 @@ Parallel
 {{- end -}}
 {{- end -}}
 
-{{/* "yes" when a node has a volume claim that is smaller than persistence.size. */}}
+{{/*
+"yes" if a default that suits only new volumes applies: the release is new, or its ConfigMap records the default in `annotation`.
+The answer is kept, so that Kubernetes is not asked again for each shard.
+*/}}
+{{- define "dunlin.sinceInstall" -}}
+{{- $root := .root -}}
+{{- if not (hasKey $root .annotation) -}}
+{{- $name := include "dunlin.fullname" $root -}}
+{{- $on := false -}}
+{{- with lookup "v1" "ConfigMap" $root.Release.Namespace $name -}}
+{{- $on = dig "metadata" "annotations" $.annotation "" . -}}
+{{- else -}}
+{{- $on = and (include "dunlin.canAsk" $root) (not (lookup "v1" "PersistentVolumeClaim" $root.Release.Namespace (printf "data-%s-shard-0-0" $name))) -}}
+{{- end -}}
+{{- $_ := set $root .annotation $on -}}
+{{- end -}}
+{{- if get $root .annotation }}yes{{ end -}}
+{{- end -}}
+
+{{/* "yes" when a node has a volume claim that is smaller than it should be. */}}
 {{- define "dunlin.smallVolumes" -}}
-{{- $wanted := include "dunlin.bytes" .Values.persistence.size | int64 -}}
+{{- $wanted := include "dunlin.bytes" (include "dunlin.volumeSize" .) | int64 -}}
 {{- $small := "" -}}
 {{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "" | default dict).items -}}
 {{- $labels := .metadata.labels | default dict -}}

@@ -180,6 +180,27 @@ but no more than fits, and at least 64 MiB, or a sixteenth of a limit below 1 Gi
 {{- min (div (mul $limit .Values.memory.maxmemoryPercent) 100) (mul 31 1073741824) -}}
 {{- end -}}
 
+{{/* A number of bytes as a quantity, rounded up to whole GiB. */}}
+{{- define "dunlin.gibibytes" -}}
+{{- div (add . 1073741823) 1073741824 }}Gi
+{{- end -}}
+
+{{/* "yes" if the nodes' volumes follow maxmemory by default. Other releases keep 8Gi: without lookups, their claim templates would change. */}}
+{{- define "dunlin.sizesVolumes" -}}
+{{- include "dunlin.sinceInstall" (dict "root" . "annotation" "dunlin.io/sized-volumes") -}}
+{{- end -}}
+
+{{/* The size of a node's volume: by default three times maxmemory for its files, and 5 GB for the writes that wait for a syncing replica. */}}
+{{- define "dunlin.volumeSize" -}}
+{{- if .Values.persistence.size -}}
+{{- .Values.persistence.size -}}
+{{- else if include "dunlin.sizesVolumes" . -}}
+{{- include "dunlin.gibibytes" (add (mul 3 (include "dunlin.maxmemory" .)) 5000000000) -}}
+{{- else -}}
+8Gi
+{{- end -}}
+{{- end -}}
+
 {{/* Every node as HOST:PORT, shard by shard, so that each group of replicas+1 is one shard. */}}
 {{- define "dunlin.seeds" -}}
 {{- $pods := list -}}

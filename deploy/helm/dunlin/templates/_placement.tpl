@@ -90,24 +90,13 @@ control plane has removed their nodes and shrinks the StatefulSet. If it cannot 
 {{- end -}}
 {{- end -}}
 
-{{/*
-"yes" when the scheduler must balance each shard's pods over the machines. With auto, only a new release gets that, and its ConfigMap records it:
-pods whose volumes tie them to one machine could no longer be scheduled. The answer is kept, so that Kubernetes is not asked again for each shard.
-*/}}
+{{/* "yes" when the scheduler must balance each shard's pods over the machines. Existing pods whose volumes share one could not be scheduled. */}}
 {{- define "dunlin.balanced" -}}
-{{- if not (hasKey . "dunlinBalanced") -}}
-{{- $on := eq .Values.topology.hostAntiAffinity "balanced" -}}
-{{- if and (eq .Values.topology.hostAntiAffinity "auto") (include "dunlin.canAsk" .) -}}
-{{- $name := include "dunlin.fullname" . -}}
-{{- with lookup "v1" "ConfigMap" .Release.Namespace $name -}}
-{{- $on = dig "metadata" "annotations" "dunlin.io/balanced" "" . -}}
-{{- else -}}
-{{- $on = not (lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-shard-0-0" $name)) -}}
+{{- if eq .Values.topology.hostAntiAffinity "auto" -}}
+{{- include "dunlin.sinceInstall" (dict "root" . "annotation" "dunlin.io/balanced") -}}
+{{- else if eq .Values.topology.hostAntiAffinity "balanced" -}}
+yes
 {{- end -}}
-{{- end -}}
-{{- $_ := set . "dunlinBalanced" $on -}}
-{{- end -}}
-{{- if .dunlinBalanced }}yes{{ end -}}
 {{- end -}}
 
 {{/* Spreads the pods of `shard` over the machines or zones of `key`. Tainted machines do not count, or an empty one would block the second pod. */}}

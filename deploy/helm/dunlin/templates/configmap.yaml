@@ -23,6 +23,9 @@ metadata:
     {{- if include "dunlin.balanced" . }}
     dunlin.io/balanced: "yes"
     {{- end }}
+    {{- if include "dunlin.sizesVolumes" . }}
+    dunlin.io/sized-volumes: "yes"
+    {{- end }}
     {{- include "dunlin.keep" . | trim | nindent 4 }}
 data:
   redis.conf: |

@@ -18,7 +18,7 @@ metadata:
     dunlin.io/update-strategy: {{ include "dunlin.updateStrategy" . }}
     dunlin.io/pods: {{ add1 .Values.cluster.replicas | quote }}
     {{- if .Values.persistence.enabled }}
-    dunlin.io/volume-size: {{ .Values.persistence.size }}
+    dunlin.io/volume-size: {{ include "dunlin.volumeSize" . }}
     {{- end }}
     {{- include "dunlin.keep" . | trim | nindent 4 }}
 spec:
@@ -198,7 +198,7 @@ spec:
         resources:
           requests:
             # A claim template cannot be changed, so it keeps the first size; the claims themselves grow to persistence.size.
-            storage: {{ include "dunlin.templateSize" (dict "root" . "set" $name "size" (.Values.persistence.initialSize | default .Values.persistence.size)) }}
+            storage: {{ include "dunlin.templateSize" (dict "root" . "set" $name "size" (.Values.persistence.initialSize | default (include "dunlin.volumeSize" .))) }}
   {{- end }}
 {{- end }}
 {{- end }}

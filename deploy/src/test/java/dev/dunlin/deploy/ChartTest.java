@@ -346,13 +346,32 @@ class ChartTest {
         Chart chart = larger.render();
 
         assertThat(chart.shards())
-                .extracting(
-                        shard -> volumeSize(shard),
-                        shard -> shard.getMetadata().getAnnotations().get("dunlin.io/volume-size"))
+                .extracting(ChartTest::volumeSize, ChartTest::wantedVolumeSize)
                 .containsExactly(
                         tuple("20Gi", "20Gi"), tuple("8Gi", "20Gi"), tuple("20Gi", "20Gi"));
         assertThat(larger.notes()).contains("Volumes are smaller than 20Gi");
         assertThat(Chart.helm(DEFAULT).notes()).doesNotContain("smaller");
+    }
+
+    @Test
+    void givenNoSize_whenInstalledAndGivenMoreMemory_thenVolumesFollowMaxmemory() {
+        Chart installed = Chart.rendered(DEFAULT);
+        Chart upgraded =
+                Chart.helm(DEFAULT).given(installed.stored()).set("resources.limits.memory", "20Gi").render();
+
+        assertThat(installed.shards()).map(ChartTest::volumeSize).containsOnly("9Gi");
+        assertThat(upgraded.shards()).map(ChartTest::wantedVolumeSize).containsOnly("41Gi");
+    }
+
+    @Test
+    void givenNoSize_whenAReleaseMayHaveVolumesOf8Gi_thenTheyStay() {
+        Chart argoCd = Chart.helm(DEFAULT).withoutLookups().set("auth.existingSecret", "login").render();
+        Chart upgraded = Chart.helm(DEFAULT).given(argoCd.stored()).render();
+
+        assertThat(List.of(argoCd, upgraded))
+                .flatMap(Chart::shards)
+                .extracting(ChartTest::volumeSize, ChartTest::wantedVolumeSize)
+                .containsOnly(tuple("8Gi", "8Gi"));
     }
 
     @Test
@@ -363,9 +382,7 @@ class ChartTest {
                         .set("persistence.size", "20Gi");
 
         assertThat(larger.render().shards())
-                .extracting(
-                        shard -> volumeSize(shard),
-                        shard -> shard.getMetadata().getAnnotations().get("dunlin.io/volume-size"))
+                .extracting(ChartTest::volumeSize, ChartTest::wantedVolumeSize)
                 .containsOnly(tuple("8Gi", "20Gi"));
     }
 
@@ -649,6 +666,10 @@ class ChartTest {
                         .getResources()
                         .getRequests();
         return String.valueOf(requests.get("storage"));
+    }
+
+    private static String wantedVolumeSize(StatefulSet set) {
+        return requireNonNull(set.getMetadata().getAnnotations().get("dunlin.io/volume-size"));
     }
 
     private static long graceSeconds(Chart chart) {
