@@ -36,13 +36,14 @@ The pod that runs clusterctl's `command` with `args`. It gets the `claim` as /ba
 as /etc/link. With `noStore`, it has no access to the backups. `options` become the file /etc/options/all, for `kubectl exec`.
 `values` has its labels, annotations, affinity and scratch volume; the default is the section `backup`. A follower has
 `readiness`, which is the health check that makes its pod ready. A restore or import has its identity in `job`.
+With `idle`, the pod runs nothing itself, and waits for `kubectl exec`.
 */}}
 {{- define "dunlin.dataPod" -}}
 {{- $root := .root -}}
 {{- $backup := $root.Values.backup -}}
 {{- $imports := eq .command "import" -}}
 {{- $noStore := or $imports (.noStore | default false) -}}
-{{- $writes := has .command (list "backup" "archive" "standby") -}}
+{{- $writes := has .command (list "backup" "archive" "standby" "clusterctl") -}}
 {{- $s3 := ternary (dict) $backup.s3 $noStore -}}
 {{- $resources := $backup.resources -}}
 {{- $heapMiB := div (include "dunlin.bytes" $resources.limits.memory | int64) 2097152 -}}
@@ -79,6 +80,9 @@ spec:
       command:
         {{- include "dunlin.java" (dict "heapMiB" $heapMiB "options" (list "-XX:+UseSerialGC" "-Xms64m" "-Xmn32m")) | nindent 8 }}
       args:
+        {{- if .idle }}
+        - dev.dunlin.deploy.Idle
+        {{- else }}
         - dev.dunlin.cli.ClusterCtl
         - {{ .command }}
         {{- range .args }}
@@ -106,13 +110,19 @@ spec:
         {{- with include "dunlin.loginArgs" $root | trim }}
         {{- . | nindent 8 }}
         {{- end }}
+        {{- end }}
       {{- with $storeKeys }}
       envFrom:
         - secretRef:
             name: {{ . | quote }}
       {{- end }}
-      {{- if or $s3.url .job }}
+      {{- if or $s3.url .job .idle }}
       env:
+      {{- end }}
+      {{- if .idle }}
+        # For the journal from which an interrupted command resumes.
+        - name: XDG_STATE_HOME
+          value: /tmp
       {{- end }}
       {{- with .job }}
         # The cluster records it, so that a recreated Job does not load again.

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.deploy;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
@@ -40,6 +44,36 @@ class ChartBackupTest {
         assertThat(Chart.helm("alerts.yaml").set("archive.rehearsal.schedule", "0 2 * * *").render().all(CronJob.class))
                 .map(job -> job.getSpec().getTimeZone())
                 .containsExactly("Etc/UTC", "Etc/UTC");
+    }
+
+    @Test
+    void givenAnOutage_whenThePodForClusterctlIsCreated_thenItHasAllNodesTheirLoginAndTheBucket() {
+        var helm =
+                Chart.helm("secure.yaml")
+                        .set("backup.s3.url", "s3://safe")
+                        .set("backup.s3.existingSecret", "keys");
+        Pod pod = clusterctlPod(helm, "pod");
+
+        Container container = pod.getSpec().getContainers().getFirst();
+        assertThat(container.getArgs()).containsExactly(Idle.class.getName());
+        assertThat(container.getEnvFrom()).map(from -> from.getSecretRef().getName()).containsExactly("keys");
+        assertThat(pod.getMetadata().getAnnotations().get("options"))
+                .contains("shard-0-0.shop.svc", "shard-2-1.shop.svc", "--password-file", "--node-tls-ca");
+    }
+
+    @Test
+    void givenBackupsOnALostMachine_whenClusterctlIsNeeded_thenOnePodDoesWithoutThem() {
+        var helm = Chart.helm("default.yaml").set("backup.existingClaim", "safe");
+
+        assertThat(clusterctlPod(helm, "pod").getSpec().getVolumes())
+                .anyMatch(volume -> volume.getPersistentVolumeClaim() != null);
+        assertThat(clusterctlPod(helm, "pod-without-claim").getSpec().getVolumes())
+                .noneMatch(volume -> volume.getPersistentVolumeClaim() != null);
+    }
+
+    private static Pod clusterctlPod(HelmTemplate helm, String key) {
+        var pods = helm.render().named(ConfigMap.class, "orders-db-dunlin-clusterctl").getData();
+        return Chart.strict(requireNonNull(pods.get(key))).all(Pod.class).getFirst();
     }
 
     @Test
