@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Six shards with a node in each of three zones, TLS, daily backups to S3, and monitoring. README.md lists what must exist first.
+# Six shards with a node in each of three zones, TLS, an archive and backups in S3, and monitoring. README.md lists what must exist first.
 terraform {
   required_providers {
     helm = {
