@@ -51,7 +51,10 @@ final class Chart {
     static final String NAMESPACE = "shop";
 
     private static final Path WITH_SECRETS =
-            Io.get(() -> copyWithout("helm.sh/hook: pre-.*", Files.createTempDirectory(Path.of("target"), "chart")));
+            Io.get(() ->
+                    copyWithout(
+                            "helm.sh/hook: pre-.*",
+                            Files.createTempDirectory(Path.of("target"), "chart")));
 
     private static final Map<String, Class<? extends HasMetadata>> KINDS =
             Map.ofEntries(

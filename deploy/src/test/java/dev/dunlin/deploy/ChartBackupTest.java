@@ -41,7 +41,11 @@ class ChartBackupTest {
 
     @Test
     void givenSchedules_whenRendered_thenSummerTimeSkipsNoRun() {
-        assertThat(Chart.helm("alerts.yaml").set("archive.rehearsal.schedule", "0 2 * * *").render().all(CronJob.class))
+        assertThat(
+                        Chart.helm("alerts.yaml")
+                                .set("archive.rehearsal.schedule", "0 2 * * *")
+                                .render()
+                                .all(CronJob.class))
                 .map(job -> job.getSpec().getTimeZone())
                 .containsExactly("Etc/UTC", "Etc/UTC");
     }
@@ -56,9 +60,15 @@ class ChartBackupTest {
 
         Container container = pod.getSpec().getContainers().getFirst();
         assertThat(container.getArgs()).containsExactly(Idle.class.getName());
-        assertThat(container.getEnvFrom()).map(from -> from.getSecretRef().getName()).containsExactly("keys");
+        assertThat(container.getEnvFrom())
+                .map(from -> from.getSecretRef().getName())
+                .containsExactly("keys");
         assertThat(pod.getMetadata().getAnnotations().get("options"))
-                .contains("shard-0-0.shop.svc", "shard-2-1.shop.svc", "--password-file", "--node-tls-ca");
+                .contains(
+                        "shard-0-0.shop.svc",
+                        "shard-2-1.shop.svc",
+                        "--password-file",
+                        "--node-tls-ca");
     }
 
     @Test

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 /// The values file that the Kubernetes guide installs.
 class ChartProductionTest {
     private final HelmTemplate helm =
-            Chart.helm("default.yaml").withValuesFile(Chart.FOLDER.resolve("values-production.yaml"));
+            Chart.helm("default.yaml")
+                    .withValuesFile(Chart.FOLDER.resolve("values-production.yaml"));
 
     @Test
     void givenNoBucket_whenRendered_thenItIsAskedFor() {
@@ -33,7 +34,11 @@ class ChartProductionTest {
         assertThat(chart.shards())
                 .allSatisfy(shard -> {
                     assertThat(shard.getSpec().getReplicas()).isEqualTo(3);
-                    assertThat(Chart.pod(shard).getAffinity().getPodAntiAffinity().getRequiredDuringSchedulingIgnoredDuringExecution())
+                    assertThat(
+                                    Chart.pod(shard)
+                                            .getAffinity()
+                                            .getPodAntiAffinity()
+                                            .getRequiredDuringSchedulingIgnoredDuringExecution())
                             .isNotEmpty();
                 });
         var archiver = chart.named(Deployment.class, "orders-db-dunlin-archive").getSpec();

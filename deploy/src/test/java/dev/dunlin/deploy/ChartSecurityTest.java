@@ -184,7 +184,8 @@ class ChartSecurityTest {
         assertThat(certificate.getExtendedKeyUsage())
                 .as("server and client")
                 .containsExactlyInAnyOrder("1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2");
-        assertThat(helm.given(Chart.strict(installed).stored()).render().all(Secret.class)).isEmpty();
+        assertThat(helm.given(Chart.strict(installed).stored()).render().all(Secret.class))
+                .isEmpty();
     }
 
     @Test
@@ -222,7 +223,8 @@ class ChartSecurityTest {
             throws GeneralSecurityException {
         byte[] pem = requireNonNull(files.get("/etc/secrets/" + name)).getBytes(US_ASCII);
         return (X509Certificate)
-                CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(pem));
+                CertificateFactory.getInstance("X.509")
+                        .generateCertificate(new ByteArrayInputStream(pem));
     }
 
     private static Map<String, String> nodeFiles(String manifests) throws IOException {

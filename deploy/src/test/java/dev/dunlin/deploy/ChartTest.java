@@ -357,7 +357,10 @@ class ChartTest {
     void givenNoSize_whenInstalledAndGivenMoreMemory_thenVolumesFollowMaxmemory() {
         Chart installed = Chart.rendered(DEFAULT);
         Chart upgraded =
-                Chart.helm(DEFAULT).given(installed.stored()).set("resources.limits.memory", "20Gi").render();
+                Chart.helm(DEFAULT)
+                        .given(installed.stored())
+                        .set("resources.limits.memory", "20Gi")
+                        .render();
 
         assertThat(installed.shards()).map(ChartTest::volumeSize).containsOnly("9Gi");
         assertThat(upgraded.shards()).map(ChartTest::wantedVolumeSize).containsOnly("41Gi");
@@ -365,7 +368,8 @@ class ChartTest {
 
     @Test
     void givenNoSize_whenAReleaseMayHaveVolumesOf8Gi_thenTheyStay() {
-        Chart argoCd = Chart.helm(DEFAULT).withoutLookups().set("auth.existingSecret", "login").render();
+        Chart argoCd =
+                Chart.helm(DEFAULT).withoutLookups().set("auth.existingSecret", "login").render();
         Chart upgraded = Chart.helm(DEFAULT).given(argoCd.stored()).render();
 
         assertThat(List.of(argoCd, upgraded))
