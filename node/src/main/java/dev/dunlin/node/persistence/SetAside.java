@@ -9,6 +9,7 @@ import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.disk.DiskBudget;
 import dev.dunlin.node.disk.DiskClaim;
 import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.persistence.aof.AofDirectory;
 import dev.dunlin.node.persistence.api.AppendOnly.Done;
 import dev.dunlin.node.persistence.api.PersistenceFacts;
 import dev.dunlin.node.persistence.api.SetAsideCopies;
@@ -211,21 +212,23 @@ public final class SetAside implements SetAsideCopies {
     /// Takes all data files away, so that the node is like one that has restarted empty, and may lead.
     private void giveUpRepair() {
         boolean appendOnly = settings.get(Directives.APPEND_ONLY);
+        AofDirectory log = files.appendOnly();
+        Path dump = DumpSaver.dumpFile(settings);
         files.run(
                 store -> {
                     // The dump goes first. After a crash in between, it would be loaded in place of
                     // the newer files.
-                    if (Files.exists(store.dump())) {
-                        if (DumpVerifier.isDamaged(store.dump())) {
-                            store.link(SetAsideCopy.DAMAGED, List.of(store.dump()), null);
+                    if (Files.exists(dump)) {
+                        if (DumpVerifier.isDamaged(dump)) {
+                            store.link(SetAsideCopy.DAMAGED, List.of(dump), null);
                         } else {
-                            UnloadedDump.keep(store.dump(), store);
+                            UnloadedDump.keep(dump, store);
                         }
-                        store.disk().delete(store.dump());
+                        store.disk().delete(dump);
                         store.disk().syncDirectory(store.home());
                     }
-                    if (appendOnly && !store.appendOnly().isEmpty()) {
-                        store.appendOnly().moveAside(store, SetAsideCopy.DAMAGED);
+                    if (appendOnly && !log.isEmpty()) {
+                        log.moveAside(store, SetAsideCopy.DAMAGED);
                     }
                     return () -> {
                         LOG.warn(

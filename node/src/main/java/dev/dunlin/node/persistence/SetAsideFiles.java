@@ -99,6 +99,14 @@ public final class SetAsideFiles implements SetAsideStore.Owner {
         return new SetAsideStore(disk, home.resolve(rootName), this);
     }
 
+    /// {@return where the node has its append-only file}
+    AofDirectory appendOnly() {
+        return new AofDirectory(
+                disk,
+                store().home().resolve(settings.get(Directives.APPEND_DIR_NAME)),
+                settings.get(Directives.APPEND_FILE_NAME));
+    }
+
     @Override
     public SetAsideRules rules() {
         return rules;
@@ -163,11 +171,7 @@ public final class SetAsideFiles implements SetAsideStore.Owner {
                 store.deleteUnfinished();
                 return () -> {};
             });
-            var appendOnly =
-                    new AofDirectory(
-                            disk,
-                            store().home().resolve(settings.get(Directives.APPEND_DIR_NAME)),
-                            settings.get(Directives.APPEND_FILE_NAME));
+            AofDirectory appendOnly = appendOnly();
             Path dump = DumpSaver.dumpFile(settings);
             upkeep(store -> {
                 Leftovers.adopt(store, appendOnly, dump);
