@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane;
 
-import dev.dunlin.base.names.JvmNameCache;
-import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.base.build.Build;
+import dev.dunlin.base.cluster.Hosts;
+import dev.dunlin.base.names.JvmNameCache;
 import dev.dunlin.controlplane.kubernetes.KubernetesPlatform;
 import dev.dunlin.controlplane.reconcile.Platform;
 import java.io.IOException;

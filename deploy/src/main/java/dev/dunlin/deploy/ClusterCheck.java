@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.deploy;
 
-import dev.dunlin.base.names.JvmNameCache;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.names.JvmNameCache;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

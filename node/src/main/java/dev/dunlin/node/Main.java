@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node;
 
-import dev.dunlin.base.names.JvmNameCache;
 import dev.dunlin.base.UserData;
 import dev.dunlin.base.build.Build;
+import dev.dunlin.base.names.JvmNameCache;
 import dev.dunlin.clusterbus.store.NodesConfException;
 import dev.dunlin.node.acl.Catalog;
 import dev.dunlin.node.command.table.CommandTable;

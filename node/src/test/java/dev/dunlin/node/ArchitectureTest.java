@@ -254,8 +254,11 @@ class ArchitectureTest {
                     .accessTargetWhere(
                             describe(
                                     "it is Bootstrap.connect",
-                                    access -> access.getTargetOwner().getName().equals("io.netty.bootstrap.Bootstrap")
-                                            && access.getName().equals("connect")))
+                                    access ->
+                                            access.getTargetOwner()
+                                                            .getName()
+                                                            .equals("io.netty.bootstrap.Bootstrap")
+                                                    && access.getName().equals("connect")))
                     .because("Netty would look a host name up on the node's loop");
 
     private static final Set<String> HEAP_MEASURES =

@@ -3,12 +3,10 @@ package dev.dunlin.cli.base;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import java.net.URISyntaxException;
-import java.net.URI;
-import dev.dunlin.base.cluster.Hosts;
-import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.advice.AdviceCodec;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.base.discovery.Leads;
 import dev.dunlin.base.file.PrivateDirectory;
 import dev.dunlin.base.secrets.NodeLogin;
@@ -50,6 +48,8 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -3,7 +3,6 @@ package dev.dunlin.cli.command;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.cli.base.Connection;
 import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.options.ChangeOptions;

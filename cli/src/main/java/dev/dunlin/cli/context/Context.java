@@ -55,7 +55,8 @@ public record Context(String name, String clusterId, Map<String, String> options
                                             option.getValue()
                                                     .split(",", key.equals("--seed") ? -1 : 1))
                                     .allMatch(address ->
-                                            address.matches("[\\w.:%\\[\\]-]+") && HostPort.parse(address) != null),
+                                            address.matches("[\\w.:%\\[\\]-]+")
+                                                    && HostPort.parse(address) != null),
                     key.substring(2) + " must be HOST:PORT");
         }
     }

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.output;
 
-import dev.dunlin.base.cluster.HostPort;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import com.google.protobuf.ByteString;
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.text.Escapes;
 import dev.dunlin.controlplane.v1.LoadMetric;
 import dev.dunlin.controlplane.v1.Node;

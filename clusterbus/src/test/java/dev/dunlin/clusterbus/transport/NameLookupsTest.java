@@ -3,8 +3,8 @@ package dev.dunlin.clusterbus.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.base.names.JvmNameCache;
 import dev.dunlin.base.names.HostNames;
+import dev.dunlin.base.names.JvmNameCache;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.Programs;
@@ -115,7 +115,7 @@ class NameLookupsTest {
                         hosts);
 
         assertThat(said.lines())
-                .containsExactly( "[node.example/10.0.0.1]", "[node.example/10.0.0.2]");
+                .containsExactly("[node.example/10.0.0.1]", "[node.example/10.0.0.2]");
     }
 
     /// Looks a name up, changes its address, and looks it up again.

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Checks where the nodes run, which stored configuration they have, whether their files are intact, and whether their TTLs are plausible.
 final class NodeChecks {
@@ -97,7 +97,11 @@ final class NodeChecks {
                             Finding.Check.REPLICA_NOT_A_MEMBER,
                             Finding.Severity.INFO,
                             "node " + node.name(),
-                            Stream.of(addresses.split(",", -1)).map(HostPort::canonical).collect(Collectors.joining(",")) + " is not in the cluster and " + consequence,
+                            Stream.of(addresses.split(",", -1))
+                                            .map(HostPort::canonical)
+                                            .collect(Collectors.joining(","))
+                                    + " is not in the cluster and "
+                                    + consequence,
                             Remedy.NONE.noting(
                                     "stop that server if it was removed; if it is a member, set its replica-announce-ip and replica-announce-port")));
         }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
-import dev.dunlin.base.cluster.Hosts;
-import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,10 +6,10 @@ import static dev.dunlin.controlplane.nodeclient.NodeConnections.COMMAND_TIMEOUT
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.ClusterNodesParser;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.LastView;
 import dev.dunlin.base.cluster.NodeId;

@@ -4,8 +4,8 @@ package dev.dunlin.controlplane.nodeclient;
 import static dev.dunlin.controlplane.nodeclient.NodeConnections.CODEC;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Hosts;
 import io.lettuce.core.output.ArrayOutput;
 import io.lettuce.core.output.StatusOutput;
 import io.lettuce.core.protocol.CommandArgs;
@@ -87,7 +87,8 @@ final class MigrateArguments {
     private int askPort(HostPort source, HostPort target) throws NodeException {
         try {
             for (Object node : members(source)) {
-                if (field(node, "ip") instanceof String ip && target.host().equals(Hosts.canonical(ip))
+                if (field(node, "ip") instanceof String ip
+                        && target.host().equals(Hosts.canonical(ip))
                         && field(node, "port") instanceof Long plain
                         && field(node, "tls-port") instanceof Long tls
                         && (plain == target.port() || tls == target.port())) {

@@ -30,7 +30,8 @@ final class SystemResolvers extends AddressResolverGroup<InetSocketAddress> {
         }.asAddressResolver();
     }
 
-    private static <T> void lookUp(String host, Promise<T> promise, Function<List<InetAddress>, T> choice) {
+    private static <T> void lookUp(
+            String host, Promise<T> promise, Function<List<InetAddress>, T> choice) {
         var _ =
                 HostNames.SYSTEM
                         .lookUp(host)

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 class MovedSeedTest {
     /// Runs in a separate process with its own /etc/hosts.
     @Test
-    void givenANameThatMoves_whenTheClientRetries_thenItConnectsToTheNewAddress(@TempDir Path directory) throws Exception {
+    void givenANameThatMoves_whenTheClientRetries_thenItConnectsToTheNewAddress(
+            @TempDir Path directory) throws Exception {
         Path hosts = Files.createFile(directory.resolve("hosts"));
 
         String said =
@@ -27,7 +28,10 @@ class MovedSeedTest {
                         Needs.namespace("--mount"),
                         List.of("sh", "-c", "mount --bind \"$0\" /etc/hosts && exec \"$@\"", hosts),
                         Programs.JAVA,
-                        List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")),
+                        List.of(
+                                "-XX:TieredStopAtLevel=1",
+                                "-cp",
+                                System.getProperty("java.class.path")),
                         Caller.class.getName(),
                         hosts);
 
@@ -40,7 +44,9 @@ class MovedSeedTest {
         @SuppressWarnings("SystemOut") // The test reads it.
         public static void main(String[] arguments) throws Exception {
             JvmNameCache.turnOff();
-            try (var connections = new NodeConnections(new Credentials("", () -> new Passwords(List.of()), null))) {
+            try (var connections =
+                    new NodeConnections(
+                            new Credentials("", () -> new Passwords(List.of()), null))) {
                 for (String ip : List.of("127.0.0.1", "127.0.0.2")) {
                     Files.writeString(Path.of(arguments[0]), ip + " seed.example\n");
                     try (var server = new ServerSocket(0, 1, InetAddress.ofLiteral(ip))) {

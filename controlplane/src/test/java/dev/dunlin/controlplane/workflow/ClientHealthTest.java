@@ -122,7 +122,11 @@ class ClientHealthTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"flushall, command, true, true", "set, command, false, false", "sort, key, true, false"})
+    @CsvSource({
+        "flushall, command, true, true",
+        "set, command, false, false",
+        "sort, key, true, false"
+    })
     void givenADeniedCommand_whenAllowingItIsDangerous_thenTheAdviceSaysSo(
             String command, String reason, boolean dangerous, boolean warns) throws Exception {
         info(

@@ -224,7 +224,8 @@ class LosslessWorkflowTest {
         run(changes -> changes.lossless(0, Strength.DEFAULT));
         cluster.addNode(7007);
         cluster.addNode(7008);
-        assertRefused(changes -> changes.addNode(at(7007), false, "", false), "runs Redis or Valkey");
+        assertRefused(
+                changes -> changes.addNode(at(7007), false, "", false), "runs Redis or Valkey");
         cluster.runDunlin();
 
         run(changes -> changes.addNode(at(7007), false, "", true));

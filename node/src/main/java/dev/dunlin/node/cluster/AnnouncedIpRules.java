@@ -65,7 +65,10 @@ public final class AnnouncedIpRules {
 
     /// {@return the name to look up now} The caller then owes one call of [#answered].
     public Optional<String> startLookup(long nowMs) {
-        long intervalMs = nowMs - changedMs < AnnouncedIp.PATIENCE_MS ? AnnouncedIp.RETRY_MS : SETTLED_INTERVAL_MS;
+        long intervalMs =
+                nowMs - changedMs < AnnouncedIp.PATIENCE_MS
+                        ? AnnouncedIp.RETRY_MS
+                        : SETTLED_INTERVAL_MS;
         if (asking || nowMs - askedMs < intervalMs) {
             return Optional.empty();
         }
@@ -80,7 +83,8 @@ public final class AnnouncedIpRules {
         if (!name.equals(setting)) {
             return Outcome.UNCHANGED;
         }
-        // Machines often resolve their own name to loopback while DNS is down, and nobody else could reach the node there.
+        // Machines often resolve their own name to loopback while DNS is down, and nobody else
+        // could reach the node there.
         List<String> usable =
                 isOfSetting && !Hosts.isLoopback(ip)
                         ? ips.stream().filter(each -> !Hosts.isLoopback(each)).toList()

@@ -4,10 +4,10 @@ package dev.dunlin.node.cluster;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.node.loop.Dialer;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.base.secrets.NodeLogin;
+import dev.dunlin.node.loop.Dialer;
 import dev.dunlin.node.loop.NodeLoop;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
@@ -91,18 +91,19 @@ public final class PeerCall extends SimpleChannelInboundHandler<ByteBuf> {
             int port,
             int timeoutMs,
             ChannelHandler handler) {
-        var bootstrap = new Bootstrap()
-                .group(loop.eventLoop())
-                .channelFactory(sockets)
-                .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMs)
-                .handler(
-                        new ChannelInitializer<>() {
-                            @Override
-                            protected void initChannel(Channel opened) {
-                                opened.pipeline().addLast(handler);
-                            }
-                        });
+        var bootstrap =
+                new Bootstrap()
+                        .group(loop.eventLoop())
+                        .channelFactory(sockets)
+                        .option(ChannelOption.TCP_NODELAY, true)
+                        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMs)
+                        .handler(
+                                new ChannelInitializer<>() {
+                                    @Override
+                                    protected void initChannel(Channel opened) {
+                                        opened.pipeline().addLast(handler);
+                                    }
+                                });
         return Dialer.connect(bootstrap, host, port);
     }
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
-import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.link.ClientLink;

@@ -33,10 +33,12 @@ public final class Dialer {
             return registered;
         }
         Channel channel = registered.channel();
-        ChannelPromise connected = channel.newPromise().addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+        ChannelPromise connected =
+                channel.newPromise().addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
         var _ =
                 names.lookUp(host)
-                        .orTimeout(channel.config().getConnectTimeoutMillis(), TimeUnit.MILLISECONDS)
+                        .orTimeout(
+                                channel.config().getConnectTimeoutMillis(), TimeUnit.MILLISECONDS)
                         .thenApply(found -> new InetSocketAddress(found.getFirst(), port))
                         .whenComplete((address, failure) -> {
                             Runnable next =
@@ -50,6 +52,7 @@ public final class Dialer {
 
     private static UnknownHostException explained(String host, Throwable failure) {
         boolean isLate = failure.getCause() instanceof TimeoutException;
-        return new UnknownHostException((isLate ? "DNS does not answer for " : "unknown host ") + host);
+        return new UnknownHostException(
+                (isLate ? "DNS does not answer for " : "unknown host ") + host);
     }
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.network;
 
-import java.util.Set;
 import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.clusterbus.model.ClusterView;
 import java.util.List;
+import java.util.Set;
 
 /// Says which peers a node has that is protected by a password, but whose bus is not (ADR 120).
 final class PeerRules {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.relay;
 
-import dev.dunlin.node.loop.Dialer;
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.node.loop.Dialer;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

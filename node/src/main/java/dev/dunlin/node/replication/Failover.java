@@ -127,7 +127,8 @@ public final class Failover {
 
     private static @Nullable ReplicaProgress find(PrimaryAddress address, ReplicaAcks acks) {
         for (ReplicaProgress replica : acks.replicas()) {
-            if (replica.port() == address.port() && Hosts.canonical(replica.ip()).equals(Hosts.canonical(address.host()))) {
+            if (replica.port() == address.port()
+                    && Hosts.canonical(replica.ip()).equals(Hosts.canonical(address.host()))) {
                 return replica;
             }
         }

@@ -139,7 +139,9 @@ public final class RespError {
     public static final RespError STANDBY = of("READONLY You can't write " + Phrase.STANDBY + ".");
     public static final RespError NO_ROLE =
             of(
-                    "READONLY " + Phrase.NO_ROLE + " yet. Start its follower, and see "
+                    "READONLY "
+                            + Phrase.NO_ROLE
+                            + " yet. Start its follower, and see "
                             + NodeAdvice.STANDBY_STATUS.text()
                             + ". If the other cluster has no data, run "
                             + NodeAdvice.STANDBY_ACTIVATE.text()

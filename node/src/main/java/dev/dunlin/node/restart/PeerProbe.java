@@ -121,6 +121,8 @@ final class PeerProbe {
                 ? Optional.empty()
                 : Optional.of(
                         new ProbeResult(
-                                stage, HostPort.text(peer.address().ip(), peer.address().port()), failure));
+                                stage,
+                                HostPort.text(peer.address().ip(), peer.address().port()),
+                                failure));
     }
 }

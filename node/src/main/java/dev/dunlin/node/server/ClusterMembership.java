@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
-import dev.dunlin.clusterbus.transport.NameLookups;
-import dev.dunlin.node.cluster.AnnouncedIpRules;
-import java.util.List;
 import dev.dunlin.clusterbus.BusConfig;
 import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.store.NodesConfException;
+import dev.dunlin.clusterbus.transport.NameLookups;
 import dev.dunlin.node.cluster.AnnouncedIp;
+import dev.dunlin.node.cluster.AnnouncedIpRules;
 import dev.dunlin.node.cluster.BusSettings;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.config.Directives;
@@ -21,6 +20,7 @@ import dev.dunlin.node.network.Network;
 import dev.dunlin.node.replication.log.SnapshotCut;
 import dev.dunlin.node.stored.ConfigurationSync;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -146,7 +146,9 @@ final class ClusterMembership implements AutoCloseable {
         if (joined != null) {
             announced
                     .startLookup(loop.steadyMs())
-                    .ifPresent(name -> names.lookUp(name, ips -> loop.offer(() -> answered(joined, name, ips))));
+                    .ifPresent(name ->
+                            names.lookUp(
+                                    name, ips -> loop.offer(() -> answered(joined, name, ips))));
         }
     }
 
@@ -158,7 +160,9 @@ final class ClusterMembership implements AutoCloseable {
                 configure(joined);
             }
             case UNRESOLVED ->
-                    LOG.error("cannot announce the new address, keeping the previous one reason=\"{} has no usable address\"", name);
+                    LOG.error(
+                            "cannot announce the new address, keeping the previous one reason=\"{} has no usable address\"",
+                            name);
         }
     }
 

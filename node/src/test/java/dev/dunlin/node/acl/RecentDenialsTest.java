@@ -24,7 +24,9 @@ class RecentDenialsTest {
                 .containsExactly(new RecentDenial("jobs", "keys", "command", 2, 5, true));
         assertThat(denials.list(2 * KEPT_MS, "keys"::equals)).isEmpty();
         deny("keys", 2 * KEPT_MS);
-        assertThat(denials.list(2 * KEPT_MS, "keys"::equals)).extracting(RecentDenial::count).containsExactly(1L);
+        assertThat(denials.list(2 * KEPT_MS, "keys"::equals))
+                .extracting(RecentDenial::count)
+                .containsExactly(1L);
     }
 
     @Test

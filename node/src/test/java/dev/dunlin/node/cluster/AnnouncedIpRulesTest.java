@@ -20,7 +20,8 @@ class AnnouncedIpRulesTest {
         var outcomes = new ArrayList<Outcome>();
         for (int tick = 0; tick < seconds * 10; tick++) {
             nowMs += 100;
-            rules.startLookup(nowMs).ifPresent(name -> outcomes.add(rules.answered(name, List.of(ips), nowMs)));
+            rules.startLookup(nowMs)
+                    .ifPresent(name -> outcomes.add(rules.answered(name, List.of(ips), nowMs)));
         }
         return outcomes;
     }

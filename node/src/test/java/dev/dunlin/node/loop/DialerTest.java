@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 class DialerTest {
     private static final int LONG_MS = 60_000;
 
-    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final EventLoopGroup loop =
+            new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final CompletableFuture<List<InetAddress>> slowAnswer = new CompletableFuture<>();
     private final HostNames names =
             new HostNames(
@@ -53,7 +54,8 @@ class DialerTest {
     }
 
     @Test
-    void givenANameThatHangs_whenItIsRetried_thenOthersConnectAndTheLateAnswerIsUsed() throws Exception {
+    void givenANameThatHangs_whenItIsRetried_thenOthersConnectAndTheLateAnswerIsUsed()
+            throws Exception {
         try (var server = new ServerSocket(0, 9, InetAddress.getLoopbackAddress())) {
             int port = server.getLocalPort();
             ChannelFuture late = dial("slow.example", port, 10).await();
@@ -62,7 +64,8 @@ class DialerTest {
 
             ChannelFuture retry = dial("slow.example", port, LONG_MS);
             assertThat(dial("quick.example", port, LONG_MS).await().cause()).isNull();
-            assertThat(dial("none.example", port, LONG_MS).await().cause()).hasMessage("unknown host none.example");
+            assertThat(dial("none.example", port, LONG_MS).await().cause())
+                    .hasMessage("unknown host none.example");
 
             slowAnswer.complete(List.of(InetAddress.getLoopbackAddress()));
             assertThat(retry.await().cause()).isNull();

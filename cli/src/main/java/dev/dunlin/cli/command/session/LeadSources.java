@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.session;
 
-import dev.dunlin.cli.output.Words;
 import dev.dunlin.base.discovery.Leads;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.Connection;
@@ -9,6 +8,7 @@ import dev.dunlin.cli.base.Environment;
 import dev.dunlin.cli.base.Terminal;
 import dev.dunlin.cli.command.options.CredentialOptions;
 import dev.dunlin.cli.context.Context;
+import dev.dunlin.cli.output.Words;
 import dev.dunlin.controlplane.v1.ClusterStatus;
 import dev.dunlin.controlplane.v1.GetStatusRequest;
 import java.io.IOException;
@@ -112,9 +112,7 @@ final class LeadSources {
     }
 
     private static List<String> members(ClusterStatus status) {
-        return status.getNodesList().stream()
-                .map(Words::address)
-                .toList();
+        return status.getNodesList().stream().map(Words::address).toList();
     }
 
     private Leads.Listener listener(@Nullable Context context) {

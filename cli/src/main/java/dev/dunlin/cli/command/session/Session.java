@@ -3,8 +3,8 @@ package dev.dunlin.cli.command.session;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.advice.Advice;
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.discovery.Leads;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.base.CliException;

@@ -76,7 +76,11 @@ final class KeeperRating {
         int zone = node.details.location.zone();
         int named = node.details.location.machine();
         var machine =
-                new Location(zone, named != NO_MACHINE ? named : Hosts.canonical(node.address.ip()).hashCode());
+                new Location(
+                        zone,
+                        named != NO_MACHINE
+                                ? named
+                                : Hosts.canonical(node.address.ip()).hashCode());
         return zone == 0 ? Stream.of(machine) : Stream.of(machine, new Location(zone, NO_MACHINE));
     }
 }

@@ -64,7 +64,8 @@ final class AdminCommands {
                     "Invalid node address specified: " + command.ip() + ":" + command.port());
         }
         membership.startHandshake(
-                NodeAddress.of(Hosts.canonical(command.ip()), command.port(), command.busPort()), true);
+                NodeAddress.of(Hosts.canonical(command.ip()), command.port(), command.busPort()),
+                true);
         return CommandResult.OK;
     }
 

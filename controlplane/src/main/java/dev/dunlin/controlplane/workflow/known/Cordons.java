@@ -3,8 +3,8 @@ package dev.dunlin.controlplane.workflow.known;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.file.AtomicFile;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
@@ -48,7 +48,9 @@ public final class Cordons {
     }
 
     public synchronized Optional<Cordon> find(String target) {
-        return all.stream().filter(cordon -> Hosts.canonical(cordon.target()).equals(Hosts.canonical(target))).findFirst();
+        return all.stream()
+                .filter(cordon -> Hosts.canonical(cordon.target()).equals(Hosts.canonical(target)))
+                .findFirst();
     }
 
     public synchronized List<Cordon> all() {

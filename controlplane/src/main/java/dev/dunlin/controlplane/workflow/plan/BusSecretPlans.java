@@ -3,11 +3,11 @@ package dev.dunlin.controlplane.workflow.plan;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.BusProtection;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.config.StoredBusSecret;
 import dev.dunlin.base.config.StoredConfiguration;

@@ -3,9 +3,9 @@ package dev.dunlin.controlplane.workflow.plan;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
-import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Hosts;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.workflow.known.Cordons;

@@ -7,9 +7,9 @@ import static java.net.HttpURLConnection.HTTP_OK;
 import static java.net.HttpURLConnection.HTTP_UNAVAILABLE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.base.cluster.Hosts;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.dunlin.base.cluster.Hosts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;

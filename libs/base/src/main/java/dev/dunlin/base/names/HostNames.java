@@ -38,7 +38,8 @@ public final class HostNames {
 
     private final Source source;
     private final ThreadPoolExecutor threads;
-    private final Map<String, CompletableFuture<List<InetAddress>>> pending = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<List<InetAddress>>> pending =
+            new ConcurrentHashMap<>();
 
     public HostNames(Source source, int threadsMax) {
         this.source = source;
@@ -68,7 +69,8 @@ public final class HostNames {
             threads.execute(() -> resolve(host, started));
         } catch (RejectedExecutionException _) {
             pending.remove(host);
-            started.completeExceptionally(new UnknownHostException(host + ": too many DNS lookups are in progress"));
+            started.completeExceptionally(
+                    new UnknownHostException(host + ": too many DNS lookups are in progress"));
         }
         return started.copy();
     }

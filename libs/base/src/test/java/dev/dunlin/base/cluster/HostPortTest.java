@@ -26,13 +26,29 @@ class HostPortTest {
         "[::ffff:10.0.0.1]:7000,        10.0.0.1:7000"
     })
     void givenAnySpelling_whenParsed_thenItIsOneAddress(String text, String canonical) {
-        assertThat(HostPort.parse(text)).hasToString(canonical).isEqualTo(HostPort.parse(canonical));
+        assertThat(HostPort.parse(text))
+                .hasToString(canonical)
+                .isEqualTo(HostPort.parse(canonical));
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "", "7000", ":7000", "a:", "a:0", "a:+1", "a:65536", "u@a:1", "::1", "fd00::12", "[::1]", "[::1:7000", "::1]:7000", "[]:1", "a:b:1"
+                "",
+                "7000",
+                ":7000",
+                "a:",
+                "a:0",
+                "a:+1",
+                "a:65536",
+                "u@a:1",
+                "::1",
+                "fd00::12",
+                "[::1]",
+                "[::1:7000",
+                "::1]:7000",
+                "[]:1",
+                "a:b:1"
             })
     void givenTextWithoutHostOrPort_whenParsed_thenItIsNoAddress(String text) {
         assertThat(HostPort.parse(text)).isNull();

@@ -45,6 +45,7 @@ public final class ValueCommands {
     /// What the target counts as added, including the placeholders.
 
     private StreamPart.@Nullable Facts streamFacts;
+
     private boolean inexact;
     private boolean streamHasPending;
 

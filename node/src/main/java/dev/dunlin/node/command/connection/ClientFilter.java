@@ -171,7 +171,8 @@ final class ClientFilter {
             }
             case "addr" -> client -> client.link().peerAddress().equals(value);
             case "laddr" -> client -> client.link().localAddress().equals(value);
-            case "ip" -> client -> Hosts.of(client.link().peerAddress()).equals(Hosts.canonical(value));
+            case "ip" ->
+                    client -> Hosts.of(client.link().peerAddress()).equals(Hosts.canonical(value));
             case "name" -> client -> client.name().equals(value);
             case "lib-name" -> client -> client.libraryName().equals(value);
             case "lib-ver" -> client -> client.libraryVersion().equals(value);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication.replica;
 
-import dev.dunlin.node.loop.Dialer;
 import dev.dunlin.base.HeapBudget;
 import dev.dunlin.base.Invariant;
 import dev.dunlin.base.cluster.NodeId;
@@ -12,6 +11,7 @@ import dev.dunlin.formats.replication.RedisJsonMark;
 import dev.dunlin.formats.replication.ReplicaStreamParser;
 import dev.dunlin.formats.replication.ReplicatedCommand;
 import dev.dunlin.formats.replication.SnapshotSink;
+import dev.dunlin.node.loop.Dialer;
 import dev.dunlin.node.loop.DirectReceive;
 import dev.dunlin.node.loop.Failures;
 import dev.dunlin.node.loop.ReceiveBuffers;
@@ -183,7 +183,8 @@ public final class ReplicaLink extends ChannelInboundHandlerAdapter
     /// Opens the connection. A failure is reported to [Owner#onClosed].
     void connect(ChannelFactory<? extends Channel> channels, String primaryHost, int primaryPort) {
         // Later, because the owner does not expect a failure before this method returns.
-        if (!Failures.offer(loop, Failures.reported(() -> open(channels, primaryHost, primaryPort)))) {
+        if (!Failures.offer(
+                loop, Failures.reported(() -> open(channels, primaryHost, primaryPort)))) {
             close("node is stopping", false);
         }
     }
@@ -327,11 +328,13 @@ public final class ReplicaLink extends ChannelInboundHandlerAdapter
 
     // ---- Connection ----
 
-    private void open(ChannelFactory<? extends Channel> channels, String primaryHost, int primaryPort) {
+    private void open(
+            ChannelFactory<? extends Channel> channels, String primaryHost, int primaryPort) {
         if (isClosed()) {
             return;
         }
-        var bootstrap = new Bootstrap()
+        var bootstrap =
+                new Bootstrap()
                         .group(loop)
                         .channelFactory(channels)
                         .option(ChannelOption.TCP_NODELAY, true)
