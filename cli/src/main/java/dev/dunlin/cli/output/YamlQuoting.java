@@ -16,10 +16,10 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /// Quotes every string that does not begin with a letter. Parsers disagree on which of those are numbers, times or dates: an id can be
-/// `1e5` or `0x1f`, and YAML 1.1 reads `12:30` as 750.
+/// `1e5` or `0x1f`, and YAML 1.1 reads `12:30` as 750. Control characters and line separators survive only in double quotes.
 final class YamlQuoting extends StringQuotingChecker.Default {
     private static final long serialVersionUID = 1;
-    private static final Pattern LETTER = Pattern.compile("[A-Za-z]");
+    private static final Pattern PLAIN = Pattern.compile("[A-Za-z][^\\p{C}\\p{Zl}\\p{Zp}]*");
 
     /// Jackson would write several lines as a block, which does not preserve all kinds of line breaks.
     private static final class QuotedLines extends JsonSerializer<String> {
@@ -50,7 +50,7 @@ final class YamlQuoting extends StringQuotingChecker.Default {
     /// Some parsers know words such as `yes` and `null` in any case.
     @Override
     public boolean needToQuoteValue(String value) {
-        return !LETTER.matcher(value).lookingAt()
+        return !PLAIN.matcher(value).matches()
                 || super.needToQuoteValue(value.toLowerCase(Locale.ROOT));
     }
 }
