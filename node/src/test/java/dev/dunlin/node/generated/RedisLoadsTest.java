@@ -3,6 +3,7 @@ package dev.dunlin.node.generated;
 
 import static org.assertj.core.api.Assertions.fail;
 
+import dev.dunlin.node.testkit.CheckedNodes;
 import dev.dunlin.testkit.Repetition;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Redis loads whatever commands have made on a node, so the way back stays open. `-Dloads.seeds=N` runs so many series, from
 /// `-Dseed=N` on.
+@CheckedNodes
 class RedisLoadsTest {
     private static final int SEEDS =
             Integer.getInteger(

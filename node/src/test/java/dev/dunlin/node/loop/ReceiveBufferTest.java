@@ -39,7 +39,8 @@ class ReceiveBufferTest {
         try (var pair = new SocketPair(transport)) {
             var socket = (SocketChannel) pair.channel;
             var read = new CountDownLatch(1);
-            socket.pipeline()
+            // A handler that another thread adds misses what the loop reads meanwhile.
+            pair.onLoop(() -> socket.pipeline()
                     .addLast(
                             new ChannelInboundHandlerAdapter() {
                                 @Override
@@ -47,7 +48,7 @@ class ReceiveBufferTest {
                                     ReferenceCountUtil.release(message);
                                     read.countDown();
                                 }
-                            });
+                            }));
 
             SocketBuffers.limit(socket, bytes);
 

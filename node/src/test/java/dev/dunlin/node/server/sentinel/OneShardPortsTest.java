@@ -89,6 +89,7 @@ class OneShardPortsTest {
 
     @Test
     void givenAPassword_whenClientsUseTheOtherPorts_thenNoneGetsDataWithoutIt() throws Exception {
+        String member = ask(nodes.get(1), "CLUSTER", "MYID").substring(1);
         for (Node node : nodes) {
             ask(node, "CONFIG", "SET", "masterauth", PASSWORD, "requirepass", PASSWORD);
         }
@@ -115,7 +116,6 @@ class OneShardPortsTest {
                     .contains(" addr=127.0.0.1:" + socket.getLocalPort() + " ");
         }
         try (var forger = new RawConnection(primaryPorts.getFirst())) {
-            String member = ask(nodes.get(1), "CLUSTER", "MYID").substring(1);
             forger.send("\0RELAY2" + "n".repeat(16) + member + "\r\n");
             assertThat(forger.hasReplyWithin(60_000)).isTrue();
             assertThat(forger.send("x".repeat(50)).isClosedByPeer()).isTrue();
