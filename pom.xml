@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.dunlin</groupId>
   <artifactId>dunlin-parent</artifactId>
-  <version>1.3.0</version>
+  <version>2.0.0</version>
   <packaging>pom</packaging>
   <name>Dunlin</name>
   <description>A Redis-compatible, horizontally sharded, in-memory cluster for the JVM.</description>

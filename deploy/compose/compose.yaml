@@ -4,7 +4,7 @@
 name: dunlin
 
 x-dunlin: &dunlin
-  image: ${DUNLIN_IMAGE:-dunlin:1.3.0}
+  image: ${DUNLIN_IMAGE:-dunlin:2.0.0}
 
 x-node: &node
   <<: *dunlin

@@ -5,7 +5,7 @@
   <!-- No parent: whoever imports this would also get the parent's versions of Netty, JUnit and Jackson. -->
   <groupId>dev.dunlin</groupId>
   <artifactId>dunlin-bom</artifactId>
-  <version>1.3.0</version>
+  <version>2.0.0</version>
   <packaging>pom</packaging>
   <name>Dunlin BOM</name>
   <description>The versions of Dunlin's artifacts.</description>

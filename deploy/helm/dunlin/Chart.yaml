@@ -3,8 +3,8 @@ apiVersion: v2
 name: dunlin
 description: A Redis-compatible, horizontally sharded, in-memory cluster with its own control plane.
 type: application
-version: 1.3.0
-appVersion: "1.3.0"
+version: 2.0.0
+appVersion: "2.0.0"
 kubeVersion: ">=1.29.0-0"
 keywords: [redis, valkey, cache, in-memory, cluster, database]
 annotations:

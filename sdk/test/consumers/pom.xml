@@ -25,7 +25,7 @@
       <dependency>
         <groupId>dev.dunlin</groupId>
         <artifactId>dunlin-bom</artifactId>
-        <version>1.3.0</version>
+        <version>2.0.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -20,7 +20,7 @@ module "dunlin" {
 
   name      = "orders"
   namespace = "shop"
-  image     = { repository = "registry.example.com/dunlin", tag = "1.3.0" }
+  image     = { repository = "registry.example.com/dunlin", tag = "2.0.0" }
   shards    = 3
   replicas  = 1
   wait      = true
