@@ -90,6 +90,11 @@ final class SecretFiles {
                     "a line of {} begins with #, and is a password like any other line; remove it if it is meant as a comment",
                     directive.name());
         }
+        if (!PlainText.invisibleIn(PlainText.shown(String.join(" ", lines))).isEmpty()) {
+            LOG.warn(
+                    "a password in {} contains an invisible character, such as a non-breaking space, which clients must send too",
+                    directive.name());
+        }
         return lines;
     }
 

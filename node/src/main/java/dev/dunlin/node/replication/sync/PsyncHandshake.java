@@ -235,6 +235,12 @@ public final class PsyncHandshake {
         if (!alive) {
             return giveUp(Failure.PING_REFUSED, line);
         }
+        // The primary would close the connection at the long REPLCONF, which hides the cause.
+        if (line.startsWith("-NOAUTH") && identity.password().isEmpty()) {
+            return giveUp(
+                    Failure.AUTH_REFUSED,
+                    "the primary needs a password, but masterauth is not set");
+        }
         List<Action> actions = new ArrayList<>();
         identity.password()
                 .ifPresent(password -> {

@@ -81,6 +81,17 @@ class PsyncHandshakeTest {
     }
 
     @Test
+    void givenNoPassword_whenThePrimaryNeedsOne_thenItGivesUpAndNamesTheDirective() {
+        assertThat(
+                        talk(
+                                        handshake(PLAIN, PsyncRequest.NOTHING),
+                                        "-NOAUTH Authentication required.")
+                                .getLast())
+                .startsWith("give up AUTH_REFUSED")
+                .contains("masterauth");
+    }
+
+    @Test
     void givenEverythingAnnounced_whenThePrimaryKnowsLittle_thenItsErrorsAreIgnored() {
         Identity full =
                 new Identity(Optional.of("u"), Optional.of("p"), 7001, Optional.of("10.0.0.1"));
