@@ -52,15 +52,13 @@ public final class Commands {
 
     /// Runs one command. {@return its exit status}
     public static int execute(Session session, String... args) {
-        CommandLine line = commandLine(session, args);
-        String[] words = args.clone();
-        // picocli replaces @FILE by the words in that file, and @@ by @. A reason is text.
-        for (int i = 1; i < words.length && line.isExpandAtFiles(); i++) {
-            if (args[i - 1].equals("--reason") && args[i].matches("(?s)@[^@].*")) {
-                words[i] = "@" + args[i];
-            }
+        try {
+            String[] words = ArgumentFiles.expand(args);
+            return commandLine(session, words).execute(words);
+        } catch (CliException refused) {
+            session.terminal().err().println(refused.text());
+            return refused.exitCode().status();
         }
-        return line.execute(words);
     }
 
     /// {@return the command line of this session} If `args` begin with a command, the others may be
@@ -73,8 +71,7 @@ public final class Commands {
         configure(root);
         root.getSubcommands().values().forEach(Commands::configure);
         root.setColorScheme(CommandLine.Help.defaultColorScheme(ansi));
-        // A key or an argument of a node's command may begin with @.
-        root.setExpandAtFiles(args.length == 0 || !List.of("call", "locate").contains(args[0]));
+        root.setExpandAtFiles(false);
         root.setUsageHelpWidth(WIDTH);
         root.getHelpSectionMap()
                 .put(

@@ -37,7 +37,7 @@ class ForeignProgramTest {
             assertThat(result.err())
                     .startsWith("error: " + address + " is not a control plane: an " + protocol)
                     .contains("next: clusterctl up --control-port ")
-                    .hasLineCount(3);
+                    .hasLineCount(4);
         }
     }
 

@@ -105,7 +105,7 @@ public sealed interface Step {
         public String text() {
             var names = nodes.stream().map(Member::name).toList();
             return "introduce "
-                    + String.join(", ", names)
+                    + (names.isEmpty() ? "no other node" : String.join(", ", names))
                     + " to "
                     + peer.name()
                     + (busSecretFile == null || busSecretFile.isEmpty()

@@ -19,7 +19,7 @@ public final class UpgradeRules {
     public static final String WAY =
             "upgrade all nodes to "
                     + OLDEST_PEER
-                    + " first, with the programs or the chart of that release; or, on servers, stop all nodes before you start one with this release."
+                    + " first, with the programs or the chart of that release; or, on servers and in a local cluster, stop all nodes before you start one with this release."
                     + " See docs/upgrade/upgrading.md";
 
     private static final Pattern NUMBERS = Pattern.compile("(\\d{1,9})\\.(\\d{1,9})\\.(\\d{1,9})");
