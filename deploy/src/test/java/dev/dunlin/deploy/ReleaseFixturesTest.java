@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.dunlin.cli.ClusterCtl;
 import dev.dunlin.cli.base.Environment;
 import dev.dunlin.cli.base.Terminal;
@@ -48,6 +49,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// the node, the control plane and `clusterctl` in one process.
 class ReleaseFixturesTest {
     private static final String RELEASES = "dev.dunlin.deploy.ReleaseFixture#releases";
+    private static final String ALPHA_1 = "b5befc0";
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /// A primary and its replica.
@@ -99,7 +101,14 @@ class ReleaseFixturesTest {
         }
 
         boolean setAside = !fixture.files(".*/set-aside/.*").isEmpty();
-        assertHasAllKeys(fixture.expected(), MEMBERS + (setAside ? 1 : 0));
+        JsonNode expected = fixture.expected();
+        if (release.equals(ALPHA_1)) {
+            // Its dumps have plain hashes, of RDB type 4. Only its append-only files have the TTLs
+            // of fields.
+            String read = "HPEXPIRETIME @ FIELDS 2 a b";
+            expected.findParents(read).forEach(key -> ((ObjectNode) key).put(read, "-1 -1"));
+        }
+        assertHasAllKeys(expected, MEMBERS + (setAside ? 1 : 0));
     }
 
     @ParameterizedTest
