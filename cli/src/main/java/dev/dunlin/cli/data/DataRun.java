@@ -16,6 +16,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -212,7 +213,7 @@ public final class DataRun {
                         case NoSuchFileException e -> "there is no file " + e.getFile();
                         case FileSystemException e when e.getReason() == null ->
                                 "cannot use " + e.getFile() + " as a directory";
-                        default -> String.valueOf(failure.getMessage());
+                        default -> Objects.toString(failure.getMessage(), failure.toString());
                     };
             return new CliException(
                     ExitCode.FAILED,

@@ -18,7 +18,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -126,6 +128,23 @@ class ImportTest {
         assertThat(target.clusterctl(0, "import", log, "--exclude", "tmp:*"))
                 .contains("; 2 left out by name");
         assertThat(target.contents()).containsOnlyKeys("a");
+    }
+
+    /// The first log ends the check while the others are being read, and all are read again afterwards.
+    @Test
+    void givenAShortLogBesideLongOnes_whenImportedWithAnExclusion_thenAllAreReplayed()
+            throws IOException {
+        List<Path> logs = new ArrayList<>();
+        for (String key : List.of("a", "b", "c", "d", "e")) {
+            var commands =
+                    new ArrayList<>(Collections.nCopies(key.equals("e") ? 0 : 100_000, "SELECT 0"));
+            commands.add("SET " + key + " 1");
+            logs.add(Files.move(log(commands.toArray(String[]::new)), temp.resolve(key + ".aof")));
+        }
+
+        target.clusterctl(0, "import", logs, "--exclude", "a");
+
+        assertThat(target.contents()).containsOnlyKeys("b", "c", "d", "e");
     }
 
     @Test

@@ -44,6 +44,7 @@ import dev.dunlin.base.cluster.NodeMemory;
 import dev.dunlin.base.cluster.SlotSet;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -415,13 +416,21 @@ public final class Load {
                                 losses));
         var phase = begin("checking", all);
         var sample = new KeySample(KeySample.KEYS_MAX);
+        // A failure would interrupt the other inputs, which closes their files. The temporary node
+        // still needs them.
+        var needsStaging = new AtomicReference<@Nullable NeedsStaging>();
         List<DryRunOutput> dryRuns =
                 Parallel.map(
                         all,
                         INPUTS_AT_ONCE,
                         input -> {
                             var dryRun = new DryRunOutput(trial, sample);
-                            input.read(new Replay(trial, input, dryRun), phase);
+                            try {
+                                input.read(new Replay(trial, input, dryRun), phase);
+                            } catch (NeedsStaging e) {
+                                needsStaging.compareAndSet(null, e);
+                                return dryRun;
+                            }
                             dryRun.finish();
                             if (options.existing() == LoadOptions.Existing.KEEP) {
                                 long existing = dryRun.existing().found().count();
@@ -430,6 +439,10 @@ public final class Load {
                             }
                             return dryRun;
                         });
+        NeedsStaging need = needsStaging.get();
+        if (need != null) {
+            throw need;
+        }
         target.requireDatabases(
                 dryRuns.stream().flatMap(dryRun -> dryRun.databases().stream()).toList());
         trial.tally().omissions().all().forEach(omission -> warnOfOmission(omission.text()));
