@@ -40,15 +40,17 @@ class ReceiveBufferTest {
             var socket = (SocketChannel) pair.channel;
             var read = new CountDownLatch(1);
             // A handler that another thread adds misses what the loop reads meanwhile.
-            pair.onLoop(() -> socket.pipeline()
-                    .addLast(
-                            new ChannelInboundHandlerAdapter() {
-                                @Override
-                                public void channelRead(ChannelHandlerContext ctx, Object message) {
-                                    ReferenceCountUtil.release(message);
-                                    read.countDown();
-                                }
-                            }));
+            pair.onLoop(() ->
+                    socket.pipeline()
+                            .addLast(
+                                    new ChannelInboundHandlerAdapter() {
+                                        @Override
+                                        public void channelRead(
+                                                ChannelHandlerContext ctx, Object message) {
+                                            ReferenceCountUtil.release(message);
+                                            read.countDown();
+                                        }
+                                    }));
 
             SocketBuffers.limit(socket, bytes);
 
