@@ -16,6 +16,7 @@ import dev.dunlin.controlplane.health.Finding.Severity;
 import dev.dunlin.controlplane.inventory.Inventory;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot.Report;
+import dev.dunlin.controlplane.nodeclient.LinkError;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.nodeclient.Survivors;
 import dev.dunlin.controlplane.topology.Place;
@@ -395,13 +396,12 @@ public final class HealthChecks {
         if (report.isPresent()
                 && "slave".equals(report.get().info().get("role"))
                 && !"up".equals(report.get().info().get("master_link_status"))) {
-            String error = report.get().info().getOrDefault("master_link_error", "");
+            String error = LinkError.clause(report.get().info());
             add(
                     Check.REPLICA_LINK_DOWN,
                     Severity.WARN,
                     "node " + replica.name(),
-                    "it is not connected to its primary"
-                            + (error.isEmpty() ? "" : "; the last error: " + error),
+                    "it is not connected to its primary" + error,
                     remedies.recoverOr(
                             error.matches(".*(AUTH_REFUSED|NOAUTH|NOPERM).*")
                                     ? Remedy.NONE.noting(

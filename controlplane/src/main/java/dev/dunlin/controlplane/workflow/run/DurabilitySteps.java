@@ -6,6 +6,7 @@ import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
+import dev.dunlin.controlplane.nodeclient.LinkError;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
@@ -108,7 +109,11 @@ public final class DurabilitySteps {
                     return shard.missing().stream()
                             .filter(node -> snapshot.answerOf(node).isPresent())
                             .findFirst()
-                            .map(node -> node.name() + " is not in the in-sync set yet")
+                            .map(node ->
+                                    node.name()
+                                            + " is not in the in-sync set yet"
+                                            + LinkError.clause(
+                                                    snapshot.answerOf(node).orElseThrow().info()))
                             .orElse(null);
                 });
     }

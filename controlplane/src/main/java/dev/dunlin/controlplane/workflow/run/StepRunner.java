@@ -10,6 +10,7 @@ import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.OpenSlot;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.LinkError;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
@@ -275,7 +276,10 @@ final class StepRunner {
                         if (missing == null
                                 && "slave".equals(info.get("role"))
                                 && !"up".equals(info.get("master_link_status"))) {
-                            missing = replica.address() + " is not connected to its primary yet";
+                            missing =
+                                    replica.address()
+                                            + " is not connected to its primary yet"
+                                            + LinkError.clause(info);
                         }
                     }
                     return missing;
