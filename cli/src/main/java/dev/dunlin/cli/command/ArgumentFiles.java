@@ -10,12 +10,17 @@ import java.io.StreamTokenizer;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
-/// Replaces `@FILE` by the words in that file, and `@@` by `@`. The syntax is picocli's, but picocli itself would take a byte order mark or a
-/// pasted non-breaking space for a part of a word, and a pattern would then silently match other keys.
+/// Replaces `@FILE` by the words in that file, and `@@` by `@`. picocli would take a byte order mark or a pasted non-breaking space for a
+/// part of a word, and a `#` inside a word for a comment. A pattern would then silently match other keys.
 final class ArgumentFiles {
     private static final int BYTES_MAX = 64 << 20;
     private static final int DEPTH_MAX = 8;
+
+    private static final Pattern WORD =
+            Pattern.compile(
+                    "(?:[^\\s\"']|\"(?:[^\"\\\\]|\\\\.)*+\"|'(?:[^'\\\\]|\\\\.)*+')++|(?<unclosed>[\"'])");
 
     private ArgumentFiles() {}
 
@@ -60,22 +65,36 @@ final class ArgumentFiles {
     }
 
     private static List<String> split(String text) throws IOException {
-        var tokens = new StreamTokenizer(new StringReader(text));
+        var words = new ArrayList<String>();
+        int number = 0;
+        for (String line : text.lines().toList()) {
+            number++;
+            var found = WORD.matcher(line);
+            while (found.find() && !found.group().startsWith("#")) {
+                if (found.group("unclosed") != null) {
+                    throw new IOException("a quote in line " + number + " is not closed");
+                }
+                words.add(unquote(found.group(), number));
+            }
+        }
+        return words;
+    }
+
+    private static String unquote(String word, int line) throws IOException {
+        var tokens = new StreamTokenizer(new StringReader(word));
         tokens.resetSyntax();
-        tokens.wordChars(' ' + 1, 255);
-        tokens.whitespaceChars(0, ' ');
+        tokens.wordChars(0, 255);
         tokens.quoteChar('"');
         tokens.quoteChar('\'');
-        tokens.commentChar('#');
-        var words = new ArrayList<String>();
+        var parts = new StringBuilder();
         while (tokens.nextToken() != StreamTokenizer.TT_EOF) {
             String invisible = PlainText.invisibleIn(tokens.sval);
             if (tokens.ttype == StreamTokenizer.TT_WORD && !invisible.isEmpty()) {
                 throw new IOException(
-                        "a word in line " + tokens.lineno() + " needs quotes" + invisible);
+                        "line " + line + " is not what it seems" + invisible + ", so delete that");
             }
-            words.add(tokens.sval);
+            parts.append(tokens.sval);
         }
-        return words;
+        return parts.toString();
     }
 }

@@ -37,6 +37,28 @@ class ArgumentFilesTest {
     }
 
     @Test
+    void givenAHashOrQuotesInsideAWord_whenExpanded_thenItStaysOneWord() throws Exception {
+        String large = "x".repeat(100_000);
+        String file =
+                file(
+                        "--exclude=order:#9 # it's gone\n--match='a b'* \"\" \"\\\"\" '"
+                                + large
+                                + "'"
+                                + large);
+
+        assertThat(ArgumentFiles.expand(file))
+                .containsExactly("--exclude=order:#9", "--match=a b*", "", "\"", large + large);
+    }
+
+    @Test
+    void givenAQuoteThatIsNotClosed_whenExpanded_thenItsLineIsNamed() throws Exception {
+        String file = file("\n--exclude=o'b\n--exclude=o'c\n");
+
+        assertThatThrownBy(() -> ArgumentFiles.expand(file))
+                .hasMessageContaining("a quote in line 2");
+    }
+
+    @Test
     void givenUtf16_whenExpanded_thenItIsRefusedByName() throws Exception {
         Path file = Files.writeString(directory.resolve("wide"), "--yes\n", UTF_16);
 
