@@ -91,7 +91,7 @@ final class ArgumentFiles {
             String invisible = PlainText.invisibleIn(tokens.sval);
             if (tokens.ttype == StreamTokenizer.TT_WORD && !invisible.isEmpty()) {
                 throw new IOException(
-                        "line " + line + " is not what it seems" + invisible + ", so delete that");
+                        "line " + line + " is refused" + invisible + ", so delete that");
             }
             parts.append(tokens.sval);
         }
