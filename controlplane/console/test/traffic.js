@@ -15,7 +15,7 @@ async function slowScripts(tab, cluster) {
   const { port } = cluster;
   await cluster.send(port, 'ACL', 'SETUSER', USER, 'on', 'nopass', '+@all', '~*');
   await cluster.send(port, 'AUTH', USER, 'any');
-  const scripts = setInterval(() => void cluster.send(port, 'EVAL', 'for i = 1, 1000000 do end return 1', '0'), 100);
+  const scripts = setInterval(() => void cluster.send(port, 'EVAL', 'for i = 1, 4000000 do end return 1', '0'), 100);
   try {
     await tab.go('Traffic');
     await card(tab, 'Users').getByRole('row').nth(1).getByText(USER).waitFor();
