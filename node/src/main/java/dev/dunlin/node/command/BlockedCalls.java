@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
-import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.command.blocking.KeyWaiters;
 import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.command.table.Command;
+import dev.dunlin.node.records.HeldSlots;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.Set;

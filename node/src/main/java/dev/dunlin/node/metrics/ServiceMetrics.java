@@ -6,7 +6,7 @@ import dev.dunlin.base.service.ReceivedReport;
 import dev.dunlin.base.service.ServiceReport;
 import dev.dunlin.base.service.ServiceReport.Service;
 import dev.dunlin.base.service.ServiceStatus;
-import dev.dunlin.node.backup.ServiceReports;
+import dev.dunlin.node.records.ServiceReports;
 import java.util.List;
 import java.util.Optional;
 

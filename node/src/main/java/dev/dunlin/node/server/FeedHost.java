@@ -2,10 +2,10 @@
 package dev.dunlin.node.server;
 
 import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.CommandRunner;
 import dev.dunlin.node.feed.ChangeFeed;
+import dev.dunlin.node.records.HeldSlots;
 import java.time.InstantSource;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,6 @@ package dev.dunlin.node.server;
 import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.client.HotSettings;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.CommandContext;
@@ -19,6 +18,7 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.durability.PrimaryLease;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.lossless.StopLimit;
+import dev.dunlin.node.records.HeldSlots;
 import dev.dunlin.node.resp.RespError;
 import org.jspecify.annotations.Nullable;
 

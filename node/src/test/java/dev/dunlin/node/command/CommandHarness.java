@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.audit.AuditLog;
-import dev.dunlin.node.backup.HeldSlots;
-import dev.dunlin.node.backup.NodeRecords;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.link.ClientLink;
@@ -34,6 +32,8 @@ import dev.dunlin.node.persistence.api.Persistence;
 import dev.dunlin.node.persistence.api.PersistenceFacts;
 import dev.dunlin.node.persistence.api.SetAsideCopies;
 import dev.dunlin.node.pubsub.PubSub;
+import dev.dunlin.node.records.HeldSlots;
+import dev.dunlin.node.records.NodeRecords;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.replication.sync.DataFormat;
 import dev.dunlin.node.resp.ReplyWriter;

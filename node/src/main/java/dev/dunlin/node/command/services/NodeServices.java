@@ -3,8 +3,6 @@ package dev.dunlin.node.command.services;
 
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.audit.AuditLog;
-import dev.dunlin.node.backup.HeldSlots;
-import dev.dunlin.node.backup.NodeRecords;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.command.stats.KeyspaceStats;
@@ -21,6 +19,8 @@ import dev.dunlin.node.persistence.api.AppendOnly;
 import dev.dunlin.node.persistence.api.Persistence;
 import dev.dunlin.node.persistence.api.SetAsideCopies;
 import dev.dunlin.node.pubsub.PubSub;
+import dev.dunlin.node.records.HeldSlots;
+import dev.dunlin.node.records.NodeRecords;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.replication.sync.DataFormat;
 import dev.dunlin.node.restart.RestartProbe;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.node.backup;
+package dev.dunlin.node.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.node.backup;
+package dev.dunlin.node.records;
 
 import dev.dunlin.base.feed.FeedStatus;
 import dev.dunlin.base.service.ReceivedReport;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.node.backup;
+package dev.dunlin.node.records;
 
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.observe.Flushes;
