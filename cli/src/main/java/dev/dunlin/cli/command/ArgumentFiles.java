@@ -56,7 +56,13 @@ final class ArgumentFiles {
             if (bytes.length > BYTES_MAX) {
                 throw new IOException("it is larger than 64 MiB");
             }
-            return split(PlainText.decode(PlainText.raw(bytes)));
+            List<String> words = split(PlainText.decode(PlainText.raw(bytes)));
+            // A script that has failed leaves such a file. A restore without its patterns would
+            // take all keys.
+            if (words.isEmpty()) {
+                throw new IOException("it has none");
+            }
+            return words;
         } catch (IOException e) {
             throw CliException.usage(
                     "cannot read the arguments in " + file + ": " + e.getMessage(),

@@ -27,6 +27,9 @@ final class UsageError {
             String word = unmatched.getUnmatched().getFirst();
             what = (word.startsWith("-") ? "unknown option " : "unknown command ") + word;
             meant = unmatched.getSuggestions();
+        } else if (mistake instanceof UnmatchedArgumentException unmatched
+                && unmatched.getUnmatched().getFirst().startsWith("@")) {
+            what += "; there is no file " + unmatched.getUnmatched().getFirst().substring(1);
         }
         return "error: "
                 + what

@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ArgumentFilesTest {
     @TempDir private Path directory;
@@ -56,6 +58,15 @@ class ArgumentFilesTest {
 
         assertThatThrownBy(() -> ArgumentFiles.expand(file))
                 .hasMessageContaining("a quote in line 2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\uFEFF\r\n", "# --match=order:*\n"})
+    void givenAFileWithoutArguments_whenExpanded_thenItIsRefused(String text) throws Exception {
+        String file = file(text);
+
+        assertThatThrownBy(() -> ArgumentFiles.expand("restore", file))
+                .hasMessageContaining("keys.args: it has none");
     }
 
     @Test

@@ -177,6 +177,8 @@ class HelpTest {
                 .contains("did you mean: --from");
         assertThat(mistake("remove", "a:1")).contains("did you mean: remove-node");
         assertThat(mistake("qqq")).doesNotContain("did you mean");
+        assertThat(mistake("restore", "backups", "@absent.args"))
+                .contains("there is no file absent.args");
     }
 
     @Test
