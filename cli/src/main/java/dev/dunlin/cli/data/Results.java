@@ -313,7 +313,7 @@ public final class Results {
     public static Advice stateOf(Load load, String before) {
         String restart = load.merges() ? "it also has keys of its own" : "--flush starts over";
         if (load.hasOfferedSwitch()) {
-            restart = KEEP_TARGET;
+            restart = KEEP_TARGET + "; otherwise start the import again";
         }
         return switch (load.state()) {
             case UNCHANGED -> Advice.of(before);

@@ -591,7 +591,8 @@ class ImportTest {
         Background process = follow(source, "--user", "plain", "--password-file", password);
         source.close();
 
-        assertThat(process.ending(1, 4)).contains(source.address(), "--release-times");
+        assertThat(process.ending(1, 4))
+                .contains(source.address(), "--release-times", "start the import again");
         target.clusterctl(0, "import", "--release-times");
         assertThat(target.contents()).isEqualTo(before);
     }
