@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.health.HealthChecks;
+import dev.dunlin.controlplane.workflow.journal.Failure;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,23 @@ class FailedSyncTest {
                             "WARN it has dropped the replica 127.0.0.1:7004: too far|clusterctl config set repl-spill-limit=SIZE",
                             "WARN its last full sync failed: connection closed|clusterctl status --watch",
                             "INFO it has dropped a backup or follower at ::1: other|");
+        }
+    }
+
+    @Test
+    void givenAReplicaThatCannotLogIn_whenTheClusterIsCreated_thenTheFailureNamesItsError()
+            throws Exception {
+        var cluster = WorkflowFaultTest.Scenario.CREATE.cluster();
+        cluster.at(7004).linkUp = false;
+        cluster.at(7004).moreInfo.put("master_link_error", "AUTH_REFUSED");
+
+        try (var harness = new Harness(temp, cluster)) {
+            var status = harness.run(WorkflowFaultTest.Scenario.CREATE.plan(harness.changes));
+
+            assertThat(status.failure())
+                    .extracting(Failure::text)
+                    .asString()
+                    .contains("127.0.0.1:7004", "the last error: AUTH_REFUSED");
         }
     }
 }
