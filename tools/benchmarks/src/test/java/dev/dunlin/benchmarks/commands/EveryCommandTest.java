@@ -12,6 +12,7 @@ import dev.dunlin.benchmarks.server.ServerSpec;
 import dev.dunlin.formats.resp.Reply;
 import dev.dunlin.formats.resp.RespClient;
 import dev.dunlin.testkit.Needs;
+import dev.dunlin.testkit.Repetition;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -26,6 +27,7 @@ import java.util.Locale;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -85,6 +87,7 @@ class EveryCommandTest {
     }
 
     @Test
+    @Tag(Repetition.TAG)
     void givenEveryCase_whenItRunsAtATinySize_thenItDoesItsWork() throws Exception {
         List<String> failures = new ArrayList<>();
         try (Subject member = start(Subject.Role.CLUSTER_MEMBER)) {

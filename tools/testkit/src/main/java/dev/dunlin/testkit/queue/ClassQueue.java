@@ -32,8 +32,12 @@ final class ClassQueue {
         waiting.sort(Comparator.comparingInt(entry -> rank(entry.name(), longest)));
     }
 
+    static String simpleName(String name) {
+        return name.substring(name.lastIndexOf('.') + 1);
+    }
+
     private static int rank(String name, List<String> longest) {
-        int index = longest.indexOf(name.substring(name.lastIndexOf('.') + 1));
+        int index = longest.indexOf(simpleName(name));
         return index < 0 ? longest.size() : index;
     }
 

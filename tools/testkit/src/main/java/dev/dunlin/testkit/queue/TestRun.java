@@ -18,7 +18,8 @@ import java.util.stream.IntStream;
 /// @param tier names the output files
 /// @param tags a tag expression of JUnit
 /// @param properties further options for each JVM
-public record TestRun(String tier, String tags, List<String> properties, PrintStream out) {
+record TestRun(
+        String tier, String tags, List<String> properties, CpuShares shares, PrintStream out) {
     /// @param args the effective POM, the number of JVMs, the tier, its tag expression, and system properties
     public static void main(String[] args) throws IOException {
         var queue =
@@ -31,8 +32,20 @@ public record TestRun(String tier, String tags, List<String> properties, PrintSt
                                 ProcessHandle.current()
                                         .descendants()
                                         .forEach(ProcessHandle::destroy)));
-        var run = new TestRun(args[2], args[3], List.of(args).subList(4, args.length), System.out);
-        Counts counts = run.all(queue, Integer.parseInt(args[1]));
+        int jvms = Integer.parseInt(args[1]);
+        var shares =
+                new CpuShares(
+                        Files.readAllLines(Checkout.path("tools/testkit/busy-classes.txt")),
+                        jvms,
+                        Runtime.getRuntime().availableProcessors());
+        var run =
+                new TestRun(
+                        args[2],
+                        args[3],
+                        List.of(args).subList(4, args.length),
+                        shares,
+                        System.out);
+        Counts counts = run.all(queue, jvms);
         System.out.println(counts);
         System.exit(counts.failed() == 0 && counts.passed() > 0 ? 0 : 1);
     }
@@ -69,17 +82,7 @@ public record TestRun(String tier, String tags, List<String> properties, PrintSt
         try (var fork = new Fork(module, number, tags, properties, output)) {
             for (var next = Optional.of(first); next.isPresent(); next = queue.take(module)) {
                 name = next.get();
-                Path report = module.reports().resolve(tier + "-" + name + ".txt");
-                long startNs = System.nanoTime();
-                Counts result = fork.run(name, report, xmlPath(module, name));
-                counts = counts.plus(result);
-                if (!result.equals(Counts.NONE)) {
-                    long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs);
-                    out.printf("[%3d left] %s: %s in %d s%n", queue.size(), name, result, seconds);
-                }
-                if (result.failed() > 0) {
-                    out.printf("%sAll output is in %s%n", Files.readString(report), output);
-                }
+                counts = counts.plus(oneClass(fork, module, name, queue, output));
             }
         } catch (IOException e) {
             out.printf("FAILED: the JVM of %s was lost (%s); see %s%n", name, e, output);
@@ -87,6 +90,28 @@ public record TestRun(String tier, String tags, List<String> properties, PrintSt
             return counts.plus(Counts.ONE_FAILED);
         }
         return counts;
+    }
+
+    private Counts oneClass(
+            Fork fork, TestModule module, String name, ClassQueue queue, Path output)
+            throws IOException {
+        Path report = module.reports().resolve(tier + "-" + name + ".txt");
+        shares.acquire(name);
+        long startNs = System.nanoTime();
+        Counts result;
+        try {
+            result = fork.run(name, report, xmlPath(module, name));
+        } finally {
+            shares.release(name);
+        }
+        if (!result.equals(Counts.NONE)) {
+            long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs);
+            out.printf("[%3d left] %s: %s in %d s%n", queue.size(), name, result, seconds);
+        }
+        if (result.failed() > 0) {
+            out.printf("%sAll output is in %s%n", Files.readString(report), output);
+        }
+        return result;
     }
 
     /// The report has its own file, because a JVM can also fail after its last class has written one.

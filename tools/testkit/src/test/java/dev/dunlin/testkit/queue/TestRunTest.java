@@ -112,7 +112,11 @@ class TestRunTest {
         List<String> order =
                 module.classes().stream().map(name -> name.replaceAll(".*\\.", "")).toList();
         return new TestRun(
-                        "quick", "!system", List.of(options), new PrintStream(printed, true, UTF_8))
+                        "quick",
+                        "!system",
+                        List.of(options),
+                        new CpuShares(List.of(), 1, 1),
+                        new PrintStream(printed, true, UTF_8))
                 .all(new ClassQueue(List.of(module), order), 1);
     }
 
