@@ -142,7 +142,8 @@ class RecoverTest {
     /// The usual run loses the majority of three shards, and `DisasterTest` that of one.
     @Test
     @Tag(Repetition.TAG)
-    void givenOneNodeOfOneShardIsLeft_whenRecovered_thenItServesAllKeys() throws IOException {
+    void givenOneNodeOfOneShardIsLeft_whenRecovered_thenItServesAllKeysAndANewReplicaLetsItWrite()
+            throws IOException {
         start("--shards 1 --durability lossless");
         String primary = cluster.primaries().getFirst();
         kill(List.of(primary, cluster.replicaOf(primary)));
@@ -150,7 +151,14 @@ class RecoverTest {
         followAdvice("MAJORITY_LOST");
 
         assertThat(keys()).isEqualTo(KEYS);
-        assertThat(ask(cluster.primaries().getFirst(), "SET", "new", "1")).isEqualTo("OK");
+        String survivor = cluster.primaries().getFirst();
+        assertThat(ask(survivor, "SET", "new", "1"))
+                .as("two replicas bring min-copies 2")
+                .startsWith("-NOREPLICAS");
+
+        cluster.ok("add-node", "--replica", "--yes");
+
+        assertThat(ask(survivor, "SET", "new", "1")).isEqualTo("OK");
     }
 
     @Test

@@ -8,12 +8,14 @@ import dev.dunlin.node.server.LosslessCluster;
 import dev.dunlin.node.server.ProcessCluster;
 import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.InfoField;
 import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.Opened;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.SystemTest;
 import dev.dunlin.testkit.Words;
+import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -290,10 +293,13 @@ class LosslessTest {
         cluster.run(SHARD, "SET", KEY, "old");
         Programs.run("cp", "-a", cluster.home(old), dir.resolve("copy"));
         Path mark = cluster.home(intact).resolve("nodes.conf.served");
+        long copied =
+                Long.parseLong(
+                        InfoField.value(
+                                cluster.ask(0, "INFO", "replication"), "master_repl_offset"));
         cluster.run(SHARD, "SET", TAG + "new", "paid");
-        Await.until(
-                "it knows of the commit",
-                () -> Files.exists(mark) && Files.readString(mark).contains("keys=2"));
+        // A replica has the key before a heartbeat tells it of the commit.
+        Await.until("it knows of the commit", () -> committedOffset(mark) > copied);
 
         cluster.stop(3);
         cluster.stop(0);
@@ -309,6 +315,13 @@ class LosslessTest {
                 () -> cluster.ask(intact, "INFO", "everything").contains("older-primary"));
         assertThat(cluster.home(intact).resolve("set-aside")).isNotEmptyDirectory();
         cluster.awaitComplete();
+    }
+
+    private static long committedOffset(Path mark) throws IOException {
+        Matcher offset =
+                Pattern.compile("committed offset=(\\d+)")
+                        .matcher(Files.exists(mark) ? Files.readString(mark) : "");
+        return offset.find() ? Long.parseLong(offset.group(1)) : 0;
     }
 
     @Test
