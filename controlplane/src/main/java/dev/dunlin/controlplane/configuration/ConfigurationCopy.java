@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// Decides what a joining node gets from the primaries of its cluster.
 public final class ConfigurationCopy {
     /// Its passwords come from `requirepass`, and the control plane may be logged in as this user.
-    private static final ConfigItem DEFAULT_USER = new ConfigItem(ConfigItem.Kind.USER, "default");
+    public static final ConfigItem DEFAULT_USER = new ConfigItem(ConfigItem.Kind.USER, "default");
 
     private ConfigurationCopy() {}
 

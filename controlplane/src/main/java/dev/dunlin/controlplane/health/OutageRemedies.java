@@ -83,6 +83,11 @@ final class OutageRemedies {
                                     Advice.clusterctl("up")))
                     : Remedy.clusterctl("up").noting("this starts the local nodes that are down");
         }
+        if (node.slots().isEmpty() && survivors.snapshot().answerOf(node).isPresent()) {
+            return recoverOr(
+                    Remedy.WATCH.noting(
+                            "it runs, so do not restart it before you have read its log"));
+        }
         if (node.slots().isEmpty()) {
             // Only the operator knows whether it will return, and a removed node cannot.
             return recoverOr(

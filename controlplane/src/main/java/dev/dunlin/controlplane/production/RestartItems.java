@@ -46,7 +46,7 @@ final class RestartItems {
                 members,
                 links(Kind.BUS_FAILS, "a new bus link to "),
                 "BUS_PROBE_FAILED",
-                "compare the bus secrets, certificates and CAs in the nodes' files, and check the firewall; restart no node until this passes");
+                "if those nodes run, compare the bus secrets, certificates and CAs in the nodes' files, and check the firewall; restart no node until this passes");
         fail(
                 check,
                 members,

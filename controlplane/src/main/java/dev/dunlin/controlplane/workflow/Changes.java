@@ -31,6 +31,7 @@ import dev.dunlin.controlplane.workflow.plan.ConfigurationPlans;
 import dev.dunlin.controlplane.workflow.plan.DefaultCopies;
 import dev.dunlin.controlplane.workflow.plan.Failover;
 import dev.dunlin.controlplane.workflow.plan.FillPlace;
+import dev.dunlin.controlplane.workflow.plan.LoginPlans;
 import dev.dunlin.controlplane.workflow.plan.LosslessPlans;
 import dev.dunlin.controlplane.workflow.plan.NodeProbe;
 import dev.dunlin.controlplane.workflow.plan.OneShardPlans;
@@ -269,6 +270,7 @@ public final class Changes {
         for (NodeProbe node : joining) {
             BusSecretPlans.requireCanJoin(stored, node.address(), node.info());
         }
+        LoginPlans.requireAtJoin(plan, snapshot, stored, joining);
         for (NodeProbe node : copies ? joining.reversed() : List.<NodeProbe>of()) {
             // A replica gets the libraries with the data.
             plan =

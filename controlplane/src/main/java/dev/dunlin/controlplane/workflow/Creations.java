@@ -17,6 +17,7 @@ import dev.dunlin.controlplane.workflow.journal.Workflow;
 import dev.dunlin.controlplane.workflow.plan.BusSecretPlans;
 import dev.dunlin.controlplane.workflow.plan.CreateCluster;
 import dev.dunlin.controlplane.workflow.plan.DurabilityChoice;
+import dev.dunlin.controlplane.workflow.plan.LoginPlans;
 import dev.dunlin.controlplane.workflow.plan.NodeProbe;
 import dev.dunlin.controlplane.workflow.plan.OneShardPlans;
 import dev.dunlin.controlplane.workflow.plan.Plan;
@@ -47,6 +48,7 @@ public record Creations(Changes changes) {
         requireNoFailedCreation(nodes);
         Creation creation = plan(nodes, CreateCluster.place(nodes, replicas), request);
         Plan plan = creation.plan();
+        LoginPlans.requireAtCreation(plan, nodes);
         BusSecretPlans.requireRights(new ConfigurationCommands(changes.client()), plan);
         if (plan.shards().size() == 1 && !creation.storesVoters()) {
             OneShardPlans.requireVoters(changes.client(), nodes, acceptNoFailover);
