@@ -38,6 +38,7 @@ final class Wire implements Closeable {
     private final OutputStream out;
     private final ByteBuffer received = ByteBuffer.allocate(BUFFER_BYTES).limit(0);
     private final ByteBuffer unsent = ByteBuffer.allocate(BUFFER_BYTES);
+    private volatile boolean hasAnswered;
     private volatile boolean timedOut;
     private volatile boolean wrongName;
 
@@ -95,6 +96,7 @@ final class Wire implements Closeable {
                 if (count < 0) {
                     throw new EOFException("the server has closed it");
                 }
+                hasAnswered = true;
                 received.position(0).limit(count);
             } catch (IOException e) {
                 throw lost(e);
@@ -199,9 +201,10 @@ final class Wire implements Closeable {
         return new BackupException(
                 BackupException.Kind.LOST,
                 "the connection to " + address + " has failed: " + cause.getMessage(),
-                timedOut
-                        ? "check that the server is not stopped or blocked, and that both sides agree on TLS"
-                        : "see that server's log, and check that both sides agree on TLS");
+                (timedOut
+                                ? "check that the server is not stopped or blocked"
+                                : "see that server's log")
+                        + (hasAnswered ? "" : ", and check that both sides agree on TLS"));
     }
 
     @Override
