@@ -10,6 +10,8 @@ import java.io.StreamTokenizer;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Replaces `@FILE` by the words in that file, and `@@` by `@`. picocli would take a byte order mark or a pasted non-breaking space for a
@@ -18,9 +20,11 @@ final class ArgumentFiles {
     private static final int BYTES_MAX = 64 << 20;
     private static final int DEPTH_MAX = 8;
 
+    private static final Pattern QUOTED =
+            Pattern.compile("\"(?:[^\"\\\\]|\\\\.)*+\"|'(?:[^'\\\\]|\\\\.)*+'");
     private static final Pattern WORD =
-            Pattern.compile(
-                    "(?:[^\\s\"']|\"(?:[^\"\\\\]|\\\\.)*+\"|'(?:[^'\\\\]|\\\\.)*+')++|(?<unclosed>[\"'])");
+            Pattern.compile("(?:[^\\s\"']|" + QUOTED + ")++|(?<unclosed>[\"'])");
+    private static final Pattern ESCAPE = Pattern.compile("\\\\(.)");
 
     private ArgumentFiles() {}
 
@@ -86,8 +90,17 @@ final class ArgumentFiles {
         return words;
     }
 
+    /// The tokenizer would drop the backslash of `\xNN`, which a pattern needs.
+    private static String keepHex(MatchResult quoted) {
+        return Matcher.quoteReplacement(
+                ESCAPE.matcher(quoted.group())
+                        .replaceAll(escape -> escape.group(1).equals("x") ? "\\\\$0" : "$0"));
+    }
+
     private static String unquote(String word, int line) throws IOException {
-        var tokens = new StreamTokenizer(new StringReader(word));
+        var tokens =
+                new StreamTokenizer(
+                        new StringReader(QUOTED.matcher(word).replaceAll(ArgumentFiles::keepHex)));
         tokens.resetSyntax();
         tokens.wordChars(0, 255);
         tokens.quoteChar('"');

@@ -53,6 +53,12 @@ class ArgumentFilesTest {
     }
 
     @Test
+    void givenAKeyAsItIsPrinted_whenExpanded_thenItsHexEscapesStay() throws Exception {
+        assertThat(ArgumentFiles.expand(file("\"\\xc3$\" \\xc3 \"\\\\x\"")))
+                .containsExactly("\\xc3$", "\\xc3", "\\x");
+    }
+
+    @Test
     void givenAQuoteThatIsNotClosed_whenExpanded_thenItsLineIsNamed() throws Exception {
         String file = file("\n--exclude=o'b\n--exclude=o'c\n");
 

@@ -104,7 +104,8 @@ class ImportTest {
             throws Exception {
         TestServers source = redis("--repl-diskless-sync-delay", "0");
         source.run("MSET a:1 1 a:secret 1 b:1 1 b:tmp 1 c:1 1");
-        String filter = "--match a:* --match b:* --exclude *:secret --exclude *:tmp -o json ";
+        String filter =
+                "--match a:* --match b:* --exclude *:secret --exclude *:tmp --exclude typo -o json ";
 
         assertThat(
                         target.clusterctl(
@@ -113,6 +114,8 @@ class ImportTest {
                                 "--from",
                                 source.address(),
                                 Words.of((filter + mode).strip())))
+                .contains("warning: --exclude \"typo\" leaves out no key")
+                .containsOnlyOnce(" no key")
                 .containsPattern("\"filtered\" ?: 3")
                 .containsPattern("\"verdict\" ?: \"exact\"");
         assertThat(target.contents()).containsOnlyKeys("a:1", "b:1");

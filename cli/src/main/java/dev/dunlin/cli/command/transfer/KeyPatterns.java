@@ -15,7 +15,7 @@ public final class KeyPatterns {
         if (argument.indexOf(REPLACEMENT_CHARACTER) >= 0) {
             throw CliException.usage(
                     "the pattern has bytes that are not text in this locale",
-                    "set LC_ALL=C.UTF-8, or write ? for each such byte");
+                    "set LC_ALL=C.UTF-8, or write each such byte as \\xNN");
         }
         return new KeyPattern(argument);
     }

@@ -14,6 +14,7 @@ import dev.dunlin.backup.load.model.Approval;
 import dev.dunlin.backup.load.model.ChosenSlots;
 import dev.dunlin.backup.load.model.CopyVerdict;
 import dev.dunlin.backup.load.model.KeyChanges;
+import dev.dunlin.backup.load.model.KeyFilter;
 import dev.dunlin.backup.load.model.LoadCounts;
 import dev.dunlin.backup.load.model.LoadLosses;
 import dev.dunlin.backup.load.model.LoadOptions;
@@ -44,6 +45,7 @@ import dev.dunlin.base.cluster.NodeMemory;
 import dev.dunlin.base.cluster.SlotSet;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -462,6 +464,9 @@ public final class Load {
         KeyChanges changes =
                 new KeyComparison(trial, sample, dryRuns, progress)
                         .run(all.stream().anyMatch(Input::repeatsKeys));
+        Objects.requireNonNullElse(options.keys(), KeyFilter.ALL)
+                .warnings()
+                .forEach(warning -> progress.note("warning: " + warning));
         approval.show(changes);
         return new Checked(inputs, log, trial, changes, approval);
     }

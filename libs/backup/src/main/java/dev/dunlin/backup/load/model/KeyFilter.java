@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load.model;
 
+import dev.dunlin.base.text.Escapes;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Chooses keys by name. An exclusion wins over a match.
 ///
@@ -9,6 +11,8 @@ import java.util.List;
 /// @param excluded a key must match none of these
 public record KeyFilter(List<KeyPattern> included, List<KeyPattern> excluded) {
     public static final KeyFilter ALL = new KeyFilter(List.of(), List.of());
+
+    private static final int NAMED_MAX = 10;
 
     public static KeyFilter of(KeyPattern only) {
         return new KeyFilter(List.of(only), List.of());
@@ -33,7 +37,46 @@ public record KeyFilter(List<KeyPattern> included, List<KeyPattern> excluded) {
         return onlyExcludes() ? new KeyFilter(List.of(new KeyPattern("*")), excluded) : this;
     }
 
+    /// {@return a warning for the patterns that have matched no key so far, which are probably mistyped}
+    public List<String> warnings() {
+        return Stream.concat(
+                        unmatched("--match", included, "matches no key"),
+                        unmatched("--exclude", excluded, "leaves out no key"))
+                .toList();
+    }
+
+    private static Stream<String> unmatched(String option, List<KeyPattern> patterns, String what) {
+        List<KeyPattern> all = patterns.stream().filter(pattern -> !pattern.hasMatched()).toList();
+        Stream<String> named =
+                all.stream()
+                        .limit(NAMED_MAX)
+                        .map(pattern ->
+                                option
+                                        + " \""
+                                        + Escapes.hex(pattern.text(), Character::isISOControl)
+                                        + "\" "
+                                        + what);
+        return all.size() <= NAMED_MAX
+                ? named
+                : Stream.concat(
+                        named,
+                        Stream.of(
+                                "each of "
+                                        + (all.size() - NAMED_MAX)
+                                        + " more "
+                                        + option
+                                        + " patterns "
+                                        + what));
+    }
+
+    /// After a match it still tries the patterns that have had none, for [#warnings].
     private static boolean anyMatches(List<KeyPattern> patterns, byte[] key) {
-        return patterns.stream().anyMatch(pattern -> pattern.matches(key));
+        boolean found = false;
+        for (KeyPattern pattern : patterns) {
+            if (!found || !pattern.hasMatched()) {
+                found |= pattern.matches(key);
+            }
+        }
+        return found;
     }
 }
