@@ -71,8 +71,8 @@ def zone_lost(book: Runbook) -> None:
         cluster.start(returned)
         wait_for("the node has rejoined", lambda: all(node.info("role") == "slave" for node in cluster.running() if node in (cluster[1], cluster[4])))
         cluster.await_replicas()
-    book.paste("remove")
     book.paste("fail-back")
+    book.paste("remove")
     book.watch("verify", "EQUAL")
     cluster.read_back()
 
@@ -290,7 +290,8 @@ def deleted_keys(book: Runbook) -> None:
     mistake = [f"order:{number}" for number in (*range(100, 150), 3000)]
     cluster.await_archive("session:1")
     book.set(SINCE=datetime.now(UTC).isoformat())
-    for key in (*mistake[:25], "order:8", "session:2", *mistake[25:]):
+    client.execute_command("DEL", f"cart:{{{mistake[0]}}}", mistake[0])
+    for key in (*mistake[1:25], "order:8", "session:2", *mistake[25:]):
         client.delete(key)
     cluster.data["order:101"] = "written since the mistake"
     client.set("order:101", cluster.data["order:101"])
@@ -303,7 +304,7 @@ def deleted_keys(book: Runbook) -> None:
     for number in (1, 2, 3):
         shutil.rmtree("rescue", ignore_errors=True)
         book.set(DIR=cluster[number].dir)
-        file, offset, _ = next(line for line in book.paste("copy").splitlines() if line.split("-")[-1] in mistake).split("-")
+        file, offset, _ = next(line for line in book.paste("copy").splitlines() if line.split(":", 2)[-1] in mistake).split(":", 2)
         book.set(FILE=file, OFFSET=offset)
         book.paste("merge")
     cluster.read_back()
