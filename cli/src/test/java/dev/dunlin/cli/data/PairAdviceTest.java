@@ -107,7 +107,7 @@ class PairAdviceTest {
                 .hasSize(4)
                 .isEqualTo(steps);
         expect(0, steps.get(0));
-        expect(0, steps.get(1));
+        expect(0, steps.get(1), "--yes");
         start(steps.get(2)).await("it is copied", () -> west.run("GET {a}new").equals("1"));
 
         assertThat(east.run("MGET {a}old {a}both {a}new").lines()).containsExactly("1", "new", "1");
@@ -137,7 +137,8 @@ class PairAdviceTest {
         assertThat(commands(expect(0, "standby", "status", "--context", "west")))
                 .hasSize(2)
                 .isEqualTo(steps);
-        steps.forEach(step -> expect(0, step, "--yes"));
+        expect(0, steps.get(0), "--accept-data-loss");
+        expect(0, steps.get(1), "--yes");
 
         follower.await("it is copied", () -> east.run("GET a").equals("1"));
         follower.await(

@@ -116,7 +116,8 @@ class FailureTimesTest {
                                             startMs)));
             if (freeze) {
                 Await.until(
-                        "the outage is over for the control plane", () -> isOver(cluster, startMs));
+                        "the outage is over for the control plane",
+                        () -> hasEvent(cluster, "cluster-up", startMs));
             }
         } finally {
             if (freeze) {
@@ -129,12 +130,16 @@ class FailureTimesTest {
         }
         if (!freeze) {
             cluster.up();
+            // The next kill would take the new primary's record of its promotion with it.
+            Await.until(
+                    "the control plane has seen the return",
+                    () -> hasEvent(cluster, "node-restarted", startMs));
         }
         return new Failure(primary, replica, Collections.max(heard), promotions.getFirst());
     }
 
-    private static boolean isOver(TestCluster cluster, long startMs) {
-        return TestCluster.json(cluster.ok("events", "--kind", "cluster-up", "-o", "json").out())
+    private static boolean hasEvent(TestCluster cluster, String kind, long startMs) {
+        return TestCluster.json(cluster.ok("events", "--kind", kind, "-o", "json").out())
                 .get("items")
                 .valueStream()
                 .anyMatch(json -> Event.of(json).timeMs() > startMs);
