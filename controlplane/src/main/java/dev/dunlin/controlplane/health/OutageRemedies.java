@@ -51,7 +51,9 @@ final class OutageRemedies {
     /// {@return how to get a node back, or to go on without it} `replace-node` refuses a node that is down and has slots.
     Remedy forNode(ClusterNode node) {
         Optional<Remedy> ofRunning =
-                forScript(node).or(() -> LinkChecks.remedy(survivors.snapshot(), node));
+                forScript(node)
+                        .or(() -> forDisk(node))
+                        .or(() -> LinkChecks.remedy(survivors.snapshot(), node));
         if (ofRunning.isPresent()) {
             return ofRunning.get();
         }
@@ -83,11 +85,6 @@ final class OutageRemedies {
                                     Advice.clusterctl("up")))
                     : Remedy.clusterctl("up").noting("this starts the local nodes that are down");
         }
-        if (node.slots().isEmpty() && survivors.snapshot().answerOf(node).isPresent()) {
-            return recoverOr(
-                    Remedy.WATCH.noting(
-                            "it runs, so do not restart it before you have read its log"));
-        }
         if (node.slots().isEmpty()) {
             // Only the operator knows whether it will return, and a removed node cannot.
             return recoverOr(
@@ -101,6 +98,17 @@ final class OutageRemedies {
                         ? recoverNoting(
                                 "start it again, or wait until a replica takes over; recover only if it is gone for good and none does")
                         : Remedy.WATCH.noting("the other nodes do not report it as down yet"));
+    }
+
+    /// A node that cannot write its files answers a new connection only with that error.
+    private Optional<Remedy> forDisk(ClusterNode node) {
+        return survivors
+                .snapshot()
+                .silence(node.address())
+                .filter(failure -> failure.shows(NodeException.Fact.CANNOT_WRITE))
+                .map(_ ->
+                        Remedy.NONE.noting(
+                                "it runs, so do not restart it; free space on its disk, or repair the disk (docs/runbooks/disk-full.md)"));
     }
 
     /// {@return how to end the script that keeps a node from answering; empty if none does}

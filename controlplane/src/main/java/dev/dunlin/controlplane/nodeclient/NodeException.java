@@ -92,6 +92,8 @@ public final class NodeException extends Exception {
         REPLACED,
         BUSY_SCRIPT,
         BUSY_FUNCTION,
+        /// The node runs, but cannot write its files.
+        CANNOT_WRITE,
         WRONG_PASSWORD,
         NO_PASSWORD_SET,
         NO_PERMISSION,
@@ -201,6 +203,7 @@ public final class NodeException extends Exception {
                             case HUNG, CONNECTION_REFUSED, DECLARED_LOST, REPLACED -> false;
                             case BUSY_SCRIPT -> text.contains("only call SCRIPT KILL");
                             case BUSY_FUNCTION -> text.contains("only call FUNCTION KILL");
+                            case CANNOT_WRITE -> text.contains("MISCONF ");
                             // The second is how Redis 5 says it.
                             case WRONG_PASSWORD ->
                                     text.contains("WRONGPASS")
