@@ -580,7 +580,8 @@
       <properties>
         <test.excludedGroups/>
         <test.timeout>3h</test.timeout>
-        <test.jvm.options>-Xmx1g</test.jvm.options>
+        <!-- SketchLimitsTest copies a dump of 512 MiB several times. -->
+        <test.jvm.options>-Xmx5g</test.jvm.options>
       </properties>
     </profile>
     <!-- For `mvn deploy`; see bin/lib/maven-artifacts. -->

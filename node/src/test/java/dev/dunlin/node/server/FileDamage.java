@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -48,13 +49,20 @@ public enum FileDamage {
         }
     }
 
-    /// {@return the files below `directory` that are not empty, in order}
+    /// {@return the files below `directory` that are not empty, in order} A running node may rename a file meanwhile, which would
+    /// end [Files#walk].
     public static List<Path> filesIn(Path directory) throws IOException {
-        try (Stream<Path> all = Files.walk(directory)) {
-            return all.filter(file -> Files.isRegularFile(file) && file.toFile().length() > 0)
-                    .sorted()
-                    .toList();
+        var files = new ArrayList<Path>();
+        try (Stream<Path> entries = Files.list(directory)) {
+            for (Path entry : entries.toList()) {
+                if (Files.isDirectory(entry)) {
+                    files.addAll(filesIn(entry));
+                } else if (entry.toFile().length() > 0) {
+                    files.add(entry);
+                }
+            }
         }
+        return files.stream().sorted().toList();
     }
 
     /// {@return the content of those files}

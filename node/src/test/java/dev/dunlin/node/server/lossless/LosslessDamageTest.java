@@ -188,6 +188,8 @@ class LosslessDamageTest {
                     FileDamage.filesIn(home).stream()
                             .filter(file -> !file.toString().contains(".damaged"))
                             .filter(file -> !file.toString().contains("set-aside"))
+                            // A temporary file, which is about to be renamed.
+                            .filter(file -> !file.toString().matches(".*\\.\\d+"))
                             // Most damage goes where the data is.
                             .flatMap(file ->
                                     Stream.generate(() -> file)
