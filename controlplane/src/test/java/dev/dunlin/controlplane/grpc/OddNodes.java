@@ -76,6 +76,9 @@ final class OddNodes {
     }
 
     private @Nullable Object answer(Method method, Object[] arguments) throws Throwable {
+        if (method.getParameterCount() == 0) {
+            return method.invoke(nodes);
+        }
         HostPort node = (HostPort) arguments[0];
         if (happens(0.1)) {
             throw new NodeException(node, any(List.of(NodeException.Reason.values())), any(VALUES));
