@@ -51,6 +51,8 @@ final class RedisLoads implements AutoCloseable {
                     }
                 }
             }
+            // KEYS hides an expired key, but a dump has it until a command such as SCAN deletes it.
+            node.require("SCAN 0 COUNT 1000000");
         }
     }
 
