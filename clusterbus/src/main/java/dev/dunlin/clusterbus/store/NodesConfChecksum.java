@@ -17,9 +17,9 @@ final class NodesConfChecksum {
     private static final String NAME = " checksum ";
     private static final Pattern VALUE = Pattern.compile("\\d{1,9}-([0-9a-f]{8})\n+");
 
-    /// What is left of a checksum after a torn write or other damage.
+    /// A torn write joins two contents, so it leaves the beginning of one checksum, the end of the other, or zeros.
     private static final Pattern REMAINS =
-            Pattern.compile(NAME + "|(checksum.| )\\d{1,9}-[0-9a-f]{8}\n|\\x00", Pattern.DOTALL);
+            Pattern.compile("^vars .*( check|-[0-9a-f]{8}$)|\\x00", Pattern.MULTILINE);
 
     /// What a file can start with after a power cut: nothing, zeros, or a part of a node id.
     private static final Pattern BEGINNING = Pattern.compile("[0-9a-f]{0,40}([\\x00 ]|$)");

@@ -209,6 +209,7 @@ class NodesConfFileTest {
                 all.add(mixture(other, one, border, length));
             }
         }
+        all.addAll(lastLineMixtures(one, other));
         return all;
     }
 
