@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane.nodeclient;
 
 import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeMemory;
 import java.util.ArrayList;
@@ -64,8 +65,7 @@ public final class FailoverObstacles {
                 replicas.stream()
                         .map(snapshot::infoOf)
                         .filter(info ->
-                                "1".equals(info.get("login_required"))
-                                        && "1".equals(info.get("masterauth_set")))
+                                Info.requiresLogin(info) && "1".equals(info.get("masterauth_set")))
                         .toList();
         String advice =
                 "give it the masterauth of its replicas, with CONFIG SET and in its configuration file";

@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane.production;
 
 import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.config.Declaration;
 import dev.dunlin.controlplane.health.Finding;
@@ -29,7 +30,7 @@ final class RedundancyItems {
         var strict =
                 check.members().stream()
                         .filter(node ->
-                                "1".equals(node.info().get("login_required"))
+                                Info.requiresLogin(node.info())
                                         && "1".equals(node.info().get("masterauth_set")))
                         .toList();
         if (strict.stream().anyMatch(node -> "1".equals(node.info().get("masterauth_accepted")))) {

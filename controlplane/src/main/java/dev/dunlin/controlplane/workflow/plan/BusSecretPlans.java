@@ -84,7 +84,7 @@ public final class BusSecretPlans {
 
     /// A node of 1.3.0 reports only whether the user `default` needs a password.
     private static boolean hasPassword(Map<String, String> info) {
-        return BusProtection.hasPassword(info) || "1".equals(info.get("login_required"));
+        return BusProtection.hasPassword(info) || Info.requiresLogin(info);
     }
 
     private static Plan withSecret(Plan plan, String file) {

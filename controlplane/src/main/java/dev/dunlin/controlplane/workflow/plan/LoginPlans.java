@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.controlplane.configuration.ConfigurationCopy;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
@@ -17,7 +18,7 @@ public final class LoginPlans {
 
     /// Throws [Refused] unless these nodes can form the cluster of the plan.
     public static void requireAtCreation(Plan plan, List<NodeProbe> nodes) throws Refused {
-        if (nodes.stream().anyMatch(node -> wantsLogin(node.info()))) {
+        if (nodes.stream().anyMatch(node -> Info.requiresLogin(node.info()))) {
             requireNoneOpen(nodes);
         }
         requireMasterauth(plan, nodes);
@@ -33,8 +34,8 @@ public final class LoginPlans {
         List<Map<String, String>> members =
                 snapshot.topology().nodes().stream().map(snapshot::infoOf).toList();
         boolean locked =
-                members.stream().anyMatch(LoginPlans::wantsLogin)
-                        && members.stream().noneMatch(LoginPlans::isOpen);
+                members.stream().anyMatch(Info::requiresLogin)
+                        && members.stream().noneMatch(Info::isOpen);
         if (locked && !stored.entries().containsKey(ConfigurationCopy.DEFAULT_USER)) {
             requireNoneOpen(joining);
         }
@@ -44,7 +45,7 @@ public final class LoginPlans {
     private static void requireNoneOpen(List<NodeProbe> nodes) throws Refused {
         refuse(
                 nodes,
-                node -> isOpen(node.info()),
+                node -> Info.isOpen(node.info()),
                 "the other nodes require a password, but anyone could read their data at ",
                 "give each of those the requirepass or the ACL file of the others, and run the command again");
     }
@@ -59,7 +60,7 @@ public final class LoginPlans {
                 nodes,
                 node ->
                         replicas.contains(node.id())
-                                && wantsLogin(node.info())
+                                && Info.requiresLogin(node.info())
                                 && "0".equals(node.info().get("masterauth_set"))
                                 && !node.info().containsKey("listener2"),
                 "a replica logs in to its primary with masterauth, which is missing at ",
@@ -74,13 +75,5 @@ public final class LoginPlans {
         if (!names.isEmpty()) {
             throw new Refused(Refused.Code.PRECONDITION, cause + String.join(", ", names), next);
         }
-    }
-
-    private static boolean wantsLogin(Map<String, String> info) {
-        return "1".equals(info.get("login_required"));
-    }
-
-    private static boolean isOpen(Map<String, String> info) {
-        return "0".equals(info.get("login_required"));
     }
 }

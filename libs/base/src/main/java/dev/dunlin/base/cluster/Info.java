@@ -14,6 +14,8 @@ public final class Info {
     private static final Pattern DATABASE = Pattern.compile("db\\d{1,9}");
     private static final Pattern NUMBER = Pattern.compile("-?\\d{1,18}");
 
+    private static final String LOGIN_REQUIRED = "login_required";
+
     /// A node warms up for a minute at most. Nobody waits for it longer than this.
     public static final long WARM_UP_SECONDS_MAX = 75;
 
@@ -25,6 +27,16 @@ public final class Info {
         return number(info, "warming_up", 0) == 1
                 && uptimeSeconds >= 0
                 && uptimeSeconds < WARM_UP_SECONDS_MAX;
+    }
+
+    /// {@return whether the node says that its clients must log in} Redis and Valkey do not say.
+    public static boolean requiresLogin(Map<String, String> info) {
+        return number(info, LOGIN_REQUIRED, -1) == 1;
+    }
+
+    /// {@return whether the node says that it serves clients without a login} Redis and Valkey do not say.
+    public static boolean isOpen(Map<String, String> info) {
+        return number(info, LOGIN_REQUIRED, -1) == 0;
     }
 
     /// {@return the fields in a reply to `INFO` or `CLUSTER INFO`}
