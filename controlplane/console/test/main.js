@@ -56,10 +56,10 @@ try {
   await loseProcesses(tab, cluster);
   console.log('the console has passed');
 } catch (error) {
-  console.error(error, tab.errors);
   for (const page of browser.contexts().flatMap((context) => context.pages())) {
     console.error(`\n${page.url()} shows:\n${await page.locator('body').innerText()}`);
   }
+  console.error(error, tab.errors);
   process.exitCode = 1;
 }
 await browser.close();

@@ -10,22 +10,25 @@ const USER = '<img/src=x/onerror=alert(3)>';
 /** @param {Tab} tab @param {string} title */
 const card = ({ page }, title) => page.locator('section.card').filter({ has: page.getByRole('heading', { name: title }) });
 
-/** Only the first node has the user, which is deleted afterwards. @param {Tab} tab @param {Cluster} cluster */
-async function slowScripts(tab, cluster) {
+/**
+ * The first node's part of the load comes from another user for a while. Either may be the busier one, because a command's time includes
+ * that in which other processes had the CPU.
+ * @param {Tab} tab @param {Cluster} cluster
+ */
+async function twoUsers(tab, cluster) {
   const { port } = cluster;
   await cluster.send(port, 'ACL', 'SETUSER', USER, 'on', 'nopass', '+@all', '~*');
   await cluster.send(port, 'AUTH', USER, 'any');
-  const scripts = setInterval(() => void cluster.send(port, 'EVAL', 'for i = 1, 4000000 do end return 1', '0'), 100);
-  try {
-    await tab.go('Traffic');
-    await card(tab, 'Users').getByRole('row').nth(1).getByText(USER).waitFor();
-    for (const title of ['Users', 'Hot keys'])
-      await card(tab, title)
-        .getByText(/^Measured .*\d:\d\d/)
-        .waitFor();
-  } finally {
-    clearInterval(scripts);
-  }
+  await tab.go('Traffic');
+  for (const title of ['Users', 'Hot keys'])
+    await card(tab, title)
+      .getByText(/^Measured .*\d:\d\d/)
+      .waitFor();
+  /** @param {number} number */
+  const column = (number) => card(tab, 'Users').locator(`tbody td:nth-child(${number})`).allInnerTexts();
+  assert.deepEqual((await column(1)).toSorted(), [USER, 'default']);
+  const [first = NaN, second = NaN] = (await column(2)).map((text) => Number(text.replace(/[<%]/g, '')));
+  assert.ok(first > 0 && first >= second, `the users have ${first} % and ${second} % of a core`);
   await cluster.send(port, 'AUTH', 'default', cluster.password);
   await cluster.send(port, 'ACL', 'DELUSER', USER);
 }
@@ -38,7 +41,7 @@ const override = ({ page }, method, fields) =>
 export async function traffic(tab, cluster) {
   const { page } = tab;
   await tab.signIn(cluster.url, cluster.adminToken);
-  await slowScripts(tab, cluster);
+  await twoUsers(tab, cluster);
 
   const slot = (await cluster.send(cluster.port, 'CLUSTER', 'KEYSLOT', HOT_KEY)).slice(1);
   await tab.go('Overview');
