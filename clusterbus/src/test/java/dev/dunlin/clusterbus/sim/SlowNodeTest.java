@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Stutters and pauses of disks in a lossless cluster. Node 0 is the primary of slot 0.
 class SlowNodeTest {
-    private static final int SEEDS = Repetition.of(1, 20);
+    private static final int SEEDS = Repetition.of(2, 20);
 
     private static SimCluster start(long seed, int shards, int replicas, boolean syncsAlways) {
         var cluster =

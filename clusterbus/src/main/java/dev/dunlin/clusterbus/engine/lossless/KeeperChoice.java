@@ -68,7 +68,10 @@ final class KeeperChoice {
         if (!record.nextKeepers().isEmpty()) {
             terms.propose(record.withKeepers(record.nextKeepers(), List.of()));
             dueMs = 0;
-        } else if (core.nowMs >= dueMs && !core.diskIsStuck) {
+        } else if (core.diskIsStuck) {
+            // When shared storage comes back, the keepers need a moment to say so.
+            dueMs = core.nowMs + core.config.lagMs();
+        } else if (core.nowMs >= dueMs) {
             dueMs = core.nowMs + core.config.heartbeatIntervalMs();
             List<NodeId> better = improved(record.keepers());
             if (!better.equals(record.keepers())) {
