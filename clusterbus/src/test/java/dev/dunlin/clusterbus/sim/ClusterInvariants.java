@@ -30,7 +30,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +72,6 @@ final class ClusterInvariants {
     private final SimCluster cluster;
     private final Map<Integer, Epochs> seen = new HashMap<>();
     private final Map<Integer, NodeId> seenIds = new HashMap<>();
-    private final Set<Integer> beganUnlimited = new HashSet<>();
     private final HashSet<Vote> votes = new HashSet<>();
 
     /// For each configEpoch, which nodes have served which slots under it.
@@ -147,13 +145,6 @@ final class ClusterInvariants {
         leases.remove(node.index);
     }
 
-    /// A promotion waits for its save, so the lease with which it began may never be published.
-    void tookOver(SimNode node, WriteLeaseView lease) {
-        if (lease.equals(WriteLeaseView.UNLIMITED)) {
-            beganUnlimited.add(node.index);
-        }
-    }
-
     void restarted(SimNode node) {
         seen.remove(node.index);
     }
@@ -193,18 +184,17 @@ final class ClusterInvariants {
         seen.put(node.index, now);
     }
 
+    /// A lease is judged by the voters at its start, also if a save keeps that view from being published.
     @SuppressWarnings("ReferenceEquality") // Each view is published once.
     private void leaseRestsOnPromises(SimNode node) {
-        ClusterView view = node.view();
+        ClusterView view = node.newestView();
         ClusterView before = leases.put(node.index, view);
         WriteLeaseView lease = view.lease();
-        boolean wasUnlimited = view.isPrimary() && beganUnlimited.remove(node.index);
         if (view == before
                 || !lease.validAt(node.nowMs())
                 || lease.equals(WriteLeaseView.UNLIMITED)
                 // The first other primaries have just got slots, and have not been asked yet.
-                || (before != null && WriteLeaseView.UNLIMITED.equals(before.lease()))
-                || wasUnlimited) {
+                || (before != null && WriteLeaseView.UNLIMITED.equals(before.lease()))) {
             return;
         }
         boolean replaceable = false;

@@ -170,6 +170,11 @@ public final class SimNode {
         return view;
     }
 
+    /// {@return the same, or what it may publish after the save that is running}
+    ClusterView newestView() {
+        return saving == null ? view : engine.view();
+    }
+
     public boolean running() {
         return running;
     }
@@ -313,9 +318,6 @@ public final class SimNode {
                 effects.size());
         if (event instanceof Event.CommandIssued && !me.isPrimary()) {
             promotedByCommand = engine.view().isPrimary();
-            if (promotedByCommand) {
-                cluster.invariants.tookOver(this, engine.view().lease());
-            }
         }
         for (Effect.Send send : engine.heldMessages()) {
             if (composed.add(send)) {
