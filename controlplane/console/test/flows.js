@@ -158,7 +158,7 @@ async function correctASetting({ tab, api }) {
 /** @param {Scene} scene */
 async function endADrift({ tab, api, requests }) {
   await tab.see(/^.?No drift$/);
-  await tab.see(/^The nodes were compared at \d\d:\d\d:\d\d, \d+ s ago\.$/);
+  await tab.see(/^As of \d\d:\d\d:\d\d, /);
   api['ConfigurationService/Get'] = { version: '1', unanswered: ADDRESSES.slice(2), items: [setting('hz', ['10', '10'])] };
   await tab.see('No drift seen');
   api['ConfigurationService/Get'] = { version: '1', unanswered: [], items: [setting('hz', ['10', '10', '50'])] };

@@ -22,7 +22,7 @@ async function twoUsers(tab, cluster) {
   await tab.go('Traffic');
   for (const title of ['Users', 'Hot keys'])
     await card(tab, title)
-      .getByText(/^Measured .*\d:\d\d/)
+      .getByText(/^As of \d\d:/)
       .waitFor();
   /** @param {number} number */
   const column = (number) => card(tab, 'Users').locator(`tbody td:nth-child(${number})`).allInnerTexts();

@@ -3,7 +3,7 @@
 import { call } from '../api.js';
 import { setSetting, setUser, syncConfiguration } from '../changes.js';
 import { h } from '../dom.js';
-import { capital, clock, count, date, whole } from '../format.js';
+import { capital, count, date } from '../format.js';
 import { submitPlan } from '../review.js';
 import { load, poll, state } from '../state.js';
 import {
@@ -83,7 +83,6 @@ function followConfiguration(signal) {
   });
   return {
     configuration,
-    comparedMs: () => compared.ms,
     isCertain: () =>
       !configuration.error &&
       configuration.value?.unanswered.length === 0 &&
@@ -94,7 +93,7 @@ function followConfiguration(signal) {
 
 /** @type {PageSetup} */
 export function settings({ signal }) {
-  const { configuration, comparedMs, isCertain } = followConfiguration(signal);
+  const { configuration, isCertain } = followConfiguration(signal);
   const history = poll(signal, PAUSE_MS.min, () => call('ConfigurationService/List'));
   /** @type {Record<'setting' | 'user', Loaded<Api.Plan>>} */
   const attempts = { setting: {}, user: {} };
@@ -118,7 +117,6 @@ export function settings({ signal }) {
     loaded(configuration, 'Reading the configuration of all nodes…', ({ version, items: all, unanswered }) => {
       const drifting = all.filter((item) => item.drifts);
       return [
-        h('p', {}, muted(`The nodes were compared at ${clock(comparedMs())}, ${whole((Date.now() - comparedMs()) / 1000)} s ago.`)),
         drifting.length > 0 &&
           notice(
             'warn',

@@ -26,15 +26,10 @@ import {
 /** What monitoring and replication send. OwnCommands.java has the same list. */
 const OWN_COMMANDS = /^(info|cluster|latency|slowlog|hotkeys|config|acl|storedconfig|replconf|psync|hello|auth|client|ping|function)$/i;
 
-/** @typedef {Api.ClusterLoad & {endedMs: number}} Measurement */
-
 const REQUEST = { usersMax: 10, keysMax: 5, slotsMax: 1000, windowMs: 1000 };
 const MEASURING = 'Measuring for one second…';
 
-/** @param {Measurement | undefined} measurement */
-const measuredAt = (measurement) => measurement && muted(`Measured ${date(measurement.endedMs)}`);
-
-/** @param {Measurement} measurement */
+/** @param {Api.ClusterLoad} measurement */
 function users({ users }) {
   const { busiest = [], omitted = 0, unavailable = [] } = users ?? {};
   return [
@@ -69,7 +64,7 @@ function keyOfSlot(keys, slot) {
     : notice('info', `No key of slot ${slot} was among the hottest during this measurement.`);
 }
 
-/** @param {Measurement} measurement @param {string | null} hotSlot */
+/** @param {Api.ClusterLoad} measurement @param {string | null} hotSlot */
 function hotKeys({ keys, shards, slots }, hotSlot) {
   const problems = [...new Set(shards.map((shard) => shard.problem).filter(Boolean))];
   const warnings = problems.slice(0, 3).map((problem) => notice('warn', problem));
@@ -96,19 +91,18 @@ function hotKeys({ keys, shards, slots }, hotSlot) {
 
 /** The users and the hot keys, which one measurement finds. @param {string | null} hotSlot the slot whose key the reader looks for */
 function measuredLoad(hotSlot) {
-  /** @type {Loaded<Measurement>} */
+  /** @type {Loaded<Api.ClusterLoad>} */
   let result = {};
   // Tracking keys costs the nodes CPU time, so it is not repeated unasked.
-  const measure = () => load((result = {}), async () => ({ ...(await call('LoadService/Get', REQUEST)), endedMs: Date.now() }));
+  const measure = () => load((result = {}), () => call('LoadService/Get', REQUEST));
   void measure();
-  /** @param {string} title @param {(measurement: Measurement) => Child} view */
+  /** @param {string} title @param {(measurement: Api.ClusterLoad) => Child} view */
   const measured = (title, view) =>
     card(
       title,
       h(
         'div.actions',
         {},
-        measuredAt(result.value),
         commandLine('clusterctl top --once'),
         action('Measure again', 'viewer', () => [measure(), redraw()]),
       ),
