@@ -57,7 +57,7 @@ try {
   console.log('the console has passed');
 } catch (error) {
   for (const page of browser.contexts().flatMap((context) => context.pages())) {
-    console.error(`\n${page.url()} shows:\n${await page.locator('body').innerText()}`);
+    console.error(`\n${page.url()} shows:\n${await page.locator('body').innerText().catch(String)}`);
   }
   console.error(error, tab.errors);
   process.exitCode = 1;
