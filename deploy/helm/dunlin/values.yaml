@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Every key is explained above it. values.schema.json rejects any key that is not listed here.
+# Where a default differs between a new release and an existing one, `helm template` and Argo CD cannot tell which it is. The chart then names the values to set.
 
 # -- Values that a parent chart shares with all of its charts; this chart reads none of them.
 global: {}
@@ -56,6 +57,8 @@ auth:
   # -- Whether clients need a password and nodes a secret for the cluster bus: true, false or auto. With auto, a new cluster gets both and an
   # -- existing one stays as it is. `helm template` and Argo CD cannot tell which it is, so they need `existingSecret`, or false.
   enabled: auto
+  # -- Must be true if `external` or `service.type` leads clients outside Kubernetes to nodes that need neither a password nor a certificate.
+  acceptNoPassword: false
   # -- A Secret with the two keys below; empty means that the chart makes one with random values, whose name ends in -auth.
   existingSecret: ""
   # -- Its key with the passwords of the user `default`, one on each line. All are accepted; replicas send the first.
@@ -128,6 +131,7 @@ persistence:
   enabled: true
   # -- Size of each volume, which should be three times `maxmemory` plus 5 GB. It can be raised if the storage class lets volumes grow.
   # -- Empty means that size in a release that `helm install` creates on new volumes, and 8Gi in all others.
+  # -- `helm template` and Argo CD need a size if three times `maxmemory` is more than that.
   size: ""
   # -- For `helm template` and Argo CD: before you raise `size`, put its first value here. Volumes start at this size, and then grow.
   initialSize: ""
@@ -233,8 +237,8 @@ standby:
   # -- Set it in the region that is active at first. It follows only after a switchover.
   active: false
   # -- Whether an empty cluster refuses writes until the other region has answered, or until `clusterctl standby activate`.
-  # -- Set it: a rebuilt region cannot tell an unreachable partner from a first install.
-  requireRole: false
+  # -- A rebuilt region cannot tell an unreachable partner from a first install, so auto means true for a new release. An existing one stays as it is.
+  requireRole: auto
   # -- Whether the other region's follower may demote this cluster after a forced promotion. Unless this is true, it
   # -- may not, so a clone of the standby cannot either. This release's own follower still demotes it.
   remoteDemotion: null
@@ -352,7 +356,8 @@ sentinel:
   port: 26379
   # -- With one shard: the port to which Sentinel clients are sent, such as 6383. It gives a pod one address in both roles, which
   # -- StackExchange.Redis needs. With 0, they are sent to the primary port and the replica port.
-  standalonePort: 0
+  # -- auto means `port` + 4 for a new release. An existing one stays as it is.
+  standalonePort: auto
 
 external:
   # -- Give each pod a Service for cluster clients outside Kubernetes. They start at the Service whose name ends in -external.
@@ -387,11 +392,14 @@ activeCheck:
 
 topology:
   # -- Keep pods of one shard on different machines: required, balanced, preferred, none or auto. With balanced, they share a machine only if every
-  # -- machine has one of them. auto means balanced for a release that `helm install` creates on new volumes, and preferred for all others.
+  # -- machine has one of them. auto means balanced for a release that `helm install` creates on new volumes. An existing one stays as it is.
   # -- Unless it is none, all pods are spread where possible.
   hostAntiAffinity: auto
   # -- Spread the pods of one shard over zones: required, preferred or none. Unless it is none, all pods are spread where possible.
   zoneSpread: preferred
+  # -- With `zoneSpread: required`, a zone takes only one pod of a shard while fewer zones than this have a usable machine.
+  # -- auto means 3 for a new release. An existing one stays as it is, which is 1 if it was installed with 2.0.0 or earlier.
+  minZones: auto
 
 pdb:
   # -- One PodDisruptionBudget for all nodes, which lets one pod go at a time. The control plane, each follower, and the Job of a restore, import or rejoin get their own.

@@ -1,6 +1,6 @@
 {{/* SPDX-License-Identifier: Apache-2.0 */}}
 
-{{/* What the chart has to ask Kubernetes for. `helm template` does not ask, and renders as for a first install. */}}
+{{/* What the chart has to ask Kubernetes for. `helm template` does not ask: see dunlin.validateChoices. */}}
 
 {{/* The size in a StatefulSet's claim template. An existing one keeps its size, because Kubernetes does not allow it to change. */}}
 {{- define "dunlin.templateSize" -}}
@@ -29,22 +29,29 @@ Parallel
 {{- end -}}
 
 {{/*
-"yes" if a default that suits only new volumes applies: the release is new, or its ConfigMap records the default in `annotation`.
-The answer is kept, so that Kubernetes is not asked again for each shard.
+A default that suits only a new release: `new` ("yes" if it is not given) for such a release, and later what its ConfigMap records in `annotation`.
+It is empty for all others. The answer is kept, so that Kubernetes is not asked again for each shard.
 */}}
 {{- define "dunlin.sinceInstall" -}}
 {{- $root := .root -}}
 {{- if not (hasKey $root .annotation) -}}
 {{- $name := include "dunlin.fullname" $root -}}
-{{- $on := false -}}
+{{- $value := "" -}}
 {{- with lookup "v1" "ConfigMap" $root.Release.Namespace $name -}}
-{{- $on = dig "metadata" "annotations" $.annotation "" . -}}
+{{- $value = dig "metadata" "annotations" $.annotation "" . -}}
 {{- else -}}
-{{- $on = and (include "dunlin.canAsk" $root) (not (lookup "v1" "PersistentVolumeClaim" $root.Release.Namespace (printf "data-%s-shard-0-0" $name))) -}}
+{{- if and (include "dunlin.canAsk" $root) (not (lookup "v1" "PersistentVolumeClaim" $root.Release.Namespace (printf "data-%s-shard-0-0" $name))) -}}
+{{- $value = .new | default "yes" -}}
 {{- end -}}
-{{- $_ := set $root .annotation $on -}}
 {{- end -}}
-{{- if get $root .annotation }}yes{{ end -}}
+{{- $_ := set $root .annotation $value -}}
+{{- end -}}
+{{- get $root .annotation -}}
+{{- end -}}
+
+{{/* "yes" if this value is left to the chart. After --reuse-values, a value that the earlier chart did not have is missing. */}}
+{{- define "dunlin.isAuto" -}}
+{{- if or (kindIs "invalid" .) (eq (toString .) "auto") }}yes{{ end -}}
 {{- end -}}
 
 {{/* "yes" when a node has a volume claim that is smaller than it should be. */}}

@@ -190,12 +190,17 @@ but no more than fits, and at least 64 MiB, or a sixteenth of a limit below 1 Gi
 {{- include "dunlin.sinceInstall" (dict "root" . "annotation" "dunlin.io/sized-volumes") -}}
 {{- end -}}
 
-{{/* The size of a node's volume: by default three times maxmemory for its files, and 5 GB for the writes that wait for a syncing replica. */}}
+{{/* Three times maxmemory for a node's files, and 5 GB for the writes that wait for a syncing replica. */}}
+{{- define "dunlin.neededVolumeSize" -}}
+{{- include "dunlin.gibibytes" (add (mul 3 (include "dunlin.maxmemory" .)) 5000000000) -}}
+{{- end -}}
+
+{{/* The size of a node's volume. */}}
 {{- define "dunlin.volumeSize" -}}
 {{- if .Values.persistence.size -}}
 {{- .Values.persistence.size -}}
 {{- else if include "dunlin.sizesVolumes" . -}}
-{{- include "dunlin.gibibytes" (add (mul 3 (include "dunlin.maxmemory" .)) 5000000000) -}}
+{{- include "dunlin.neededVolumeSize" . -}}
 {{- else -}}
 8Gi
 {{- end -}}
@@ -305,6 +310,20 @@ log-timestamp-format iso8601
 {{- include "dunlin.directives" (dict "root" . "secret" false) }}
 {{- end -}}
 
+{{- define "dunlin.choosesRequireRole" -}}
+{{- $isDirective := hasKey (.Values.cluster.config | default dict) "standby-require-role" -}}
+{{- if and (include "dunlin.isAuto" .Values.standby.requireRole) (not $isDirective) }}yes{{ end -}}
+{{- end -}}
+
+{{/* "yes" for standby.requireRole. In an existing release that has never reached its partner, it would stop the writes to an empty shard. */}}
+{{- define "dunlin.requiresRole" -}}
+{{- if include "dunlin.choosesRequireRole" . -}}
+{{- include "dunlin.sinceInstall" (dict "root" . "annotation" "dunlin.io/require-role") -}}
+{{- else if eq (toString .Values.standby.requireRole) "true" -}}
+yes
+{{- end -}}
+{{- end -}}
+
 {{/* The arguments of a node; Kubernetes replaces $(NAME). */}}
 {{- define "dunlin.nodeArgs" -}}
 - dev.dunlin.node.Main
@@ -319,7 +338,7 @@ log-timestamp-format iso8601
 {{- if .Values.standby.from }}
 - --standby-ask-partner
 - "yes"
-{{- if .Values.standby.requireRole }}
+{{- if include "dunlin.requiresRole" . }}
 - --standby-require-role
 - "yes"
 {{- end }}

@@ -92,18 +92,33 @@ control plane has removed their nodes and shrinks the StatefulSet. If it cannot 
 
 {{/* "yes" when the scheduler must balance each shard's pods over the machines. Existing pods whose volumes share one could not be scheduled. */}}
 {{- define "dunlin.balanced" -}}
-{{- if eq .Values.topology.hostAntiAffinity "auto" -}}
+{{- if include "dunlin.isAuto" .Values.topology.hostAntiAffinity -}}
 {{- include "dunlin.sinceInstall" (dict "root" . "annotation" "dunlin.io/balanced") -}}
 {{- else if eq .Values.topology.hostAntiAffinity "balanced" -}}
 yes
 {{- end -}}
 {{- end -}}
 
-{{/* Spreads the pods of `shard` over the machines or zones of `key`. Tainted machines do not count, or an empty one would block the second pod. */}}
+{{/* topology.minZones; empty means 1. Existing pods whose volumes share a zone could not be scheduled with more. */}}
+{{- define "dunlin.minZones" -}}
+{{- if include "dunlin.isAuto" .Values.topology.minZones -}}
+{{- include "dunlin.sinceInstall" (dict "root" . "annotation" "dunlin.io/min-zones" "new" 3) -}}
+{{- else if gt (int .Values.topology.minZones) 1 -}}
+{{- int .Values.topology.minZones -}}
+{{- end -}}
+{{- end -}}
+
+{{/*
+Spreads the pods of `shard` over the machines or zones of `key`. Tainted machines do not count, or an empty one would block the second pod.
+While fewer than `minDomains` of them count, each takes only one pod.
+*/}}
 {{- define "dunlin.spreadConstraint" -}}
 - maxSkew: 1
   topologyKey: {{ .key }}
   whenUnsatisfiable: {{ .required | ternary "DoNotSchedule" "ScheduleAnyway" }}
+  {{- with and .required .minDomains }}
+  minDomains: {{ . }}
+  {{- end }}
   nodeTaintsPolicy: Honor
   labelSelector:
     matchLabels:

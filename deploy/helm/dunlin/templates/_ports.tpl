@@ -27,6 +27,25 @@
 {{- include (include "dunlin.oneShard" . | empty | ternary "dunlin.fullname" "dunlin.nodesService") . -}}
 {{- end -}}
 
+{{/* "yes" if Services lead to the nodes from outside Kubernetes. */}}
+{{- define "dunlin.isExposed" -}}
+{{- if or .Values.external.enabled (has .Values.service.type (list "NodePort" "LoadBalancer")) }}yes{{ end -}}
+{{- end -}}
+
+{{- define "dunlin.choosesStandalonePort" -}}
+{{- $isDirective := pick (.Values.cluster.config | default dict) "standalone-port" "tls-standalone-port" -}}
+{{- if and (include "dunlin.isAuto" .Values.sentinel.standalonePort) (not $isDirective) }}yes{{ end -}}
+{{- end -}}
+
+{{/* The port to which Sentinels send clients; empty if there is none. An existing release's clients would have to be restarted for it. */}}
+{{- define "dunlin.standalonePort" -}}
+{{- if include "dunlin.choosesStandalonePort" . -}}
+{{- include "dunlin.sinceInstall" (dict "root" . "annotation" "dunlin.io/standalone-port" "new" (add .Values.port 4)) -}}
+{{- else -}}
+{{- int .Values.sentinel.standalonePort | default "" -}}
+{{- end -}}
+{{- end -}}
+
 {{/* A node's further ports by name, as JSON. The directive of each is NAME-port. */}}
 {{- define "dunlin.furtherPorts" -}}
 {{- $ports := dict -}}
@@ -34,8 +53,8 @@
 {{- $_ := set $ports "primary" (add1 .Values.port) -}}
 {{- $_ = set $ports "replica" (add .Values.port 3) -}}
 {{- $_ = set $ports "sentinel" (int .Values.sentinel.port) -}}
-{{- if .Values.sentinel.standalonePort -}}
-{{- $_ = set $ports "standalone" (int .Values.sentinel.standalonePort) -}}
+{{- with include "dunlin.standalonePort" . -}}
+{{- $_ = set $ports "standalone" (int .) -}}
 {{- end -}}
 {{- end -}}
 {{- if include "dunlin.externalType" . -}}
@@ -164,11 +183,6 @@ spec:
 {{- end -}}
 {{- if and (eq $type "NodePort") .Values.external.sourceRanges -}}
 {{- fail "Only load balancers obey external.sourceRanges: set external.type=LoadBalancer, or move the ranges to networkPolicy.external." -}}
-{{- end -}}
-{{- $hasPassword := or (include "dunlin.auth" .) (pick (.Values.cluster.config | default dict) "requirepass" "requirepass-file" "user" "aclfile") -}}
-{{- $isMeant := eq (toString .Values.auth.enabled) "false" -}}
-{{- if and (has "LoadBalancer" (list $type .Values.service.type)) (not $hasPassword) (not $isMeant) -}}
-{{- fail "A load balancer would lead to nodes without a password: set auth.existingSecret, or auth.enabled=false if you mean that." -}}
 {{- end -}}
 {{- if and (eq $type "NodePort") .Values.tls.enabled (not .Values.external.host) -}}
 {{- fail "With TLS, clients outside need a name that is in the certificate: set external.host." -}}

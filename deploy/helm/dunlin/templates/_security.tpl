@@ -19,11 +19,24 @@ old volumes reads the new ConfigMap when its container restarts.
 {{- else if include "dunlin.runningSecurity" . -}}
 {{- $on = contains "password" (include "dunlin.runningSecurity" .) -}}
 {{- else -}}
-{{- $on = not (pick $config "requirepass" "user" "aclfile") -}}
+{{- $on = not (or (pick $config "requirepass" "aclfile") (include "dunlin.defaultUser" .)) -}}
 {{- end -}}
 {{- $_ := set . "dunlinAuth" $on -}}
 {{- end -}}
 {{- if .dunlinAuth }}yes{{ end -}}
+{{- end -}}
+
+{{/* The rules that cluster.config has for the user `default`. Its lines for other users leave that one without a password. */}}
+{{- define "dunlin.defaultUser" -}}
+{{- regexFind `(?m)^user\s+"?default"?(\s.*)?$` (include "dunlin.secretConf" .) -}}
+{{- end -}}
+
+{{/* "yes" if the chart knows that a client needs a password or a certificate. It cannot read an ACL file that cluster.config names. */}}
+{{- define "dunlin.needsLogin" -}}
+{{- $config := .Values.cluster.config | default dict -}}
+{{- $user := include "dunlin.defaultUser" . -}}
+{{- $hasPassword := or (include "dunlin.auth" .) $config.requirepass (get $config "requirepass-file") (and $user (not (regexMatch `(?i)\snopass(\s|$)` $user))) -}}
+{{- if or $hasPassword (eq .Values.tls.clientCertificates "required") }}yes{{ end -}}
 {{- end -}}
 
 {{/* What all nodes must agree on to talk to each other: "none", "password", "tls" or "password,tls". */}}

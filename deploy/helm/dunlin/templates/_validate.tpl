@@ -47,9 +47,6 @@
 {{- $auth := .Values.auth -}}
 {{- $tls := .Values.tls -}}
 {{- $config := .Values.cluster.config | default dict -}}
-{{- if not (or $auth.existingSecret (eq (toString $auth.enabled) "false") (include "dunlin.canAsk" .)) -}}
-{{- fail (printf "Without access to Kubernetes, as in helm template and Argo CD, the chart can neither keep a generated password nor see whether the release has one. For a new release, set auth.existingSecret to a Secret with the keys %s and %s. For an existing release without a password, or with one in cluster.config, set auth.enabled=false, which keeps it as it is. If helm install has generated its password, set auth.existingSecret=%s-auth. To preview helm install or helm upgrade, use --dry-run=server." .Values.auth.passwordKey .Values.auth.busSecretKey (include "dunlin.fullname" .)) -}}
-{{- end -}}
 {{- if include "dunlin.auth" . -}}
 {{- range $directive, $_ := pick $config "requirepass" "requirepass-file" "masterauth" "primaryauth" "masterauth-file" "cluster-bus-secret-file" -}}
 {{- fail (printf "cluster.config.%s conflicts with the Secret %s: remove it, or set auth.enabled=false." $directive (include "dunlin.authSecret" $)) -}}
@@ -80,8 +77,7 @@
 {{- define "dunlin.whyOwnCertificate" -}}
 {{- $secret := lookup "v1" "Secret" .Release.Namespace (include "dunlin.tlsSecret" .) -}}
 {{- $hasOne := or $secret (contains "tls" (include "dunlin.runningSecurity" .)) -}}
-{{- if not (include "dunlin.canAsk" .) -}}helm template and Argo CD would get a new one each time
-{{- else if and $hasOne (not (dig "metadata" "annotations" "dunlin.io/generated" "" $secret)) -}}the release already has another one
+{{- if and $hasOne (not (dig "metadata" "annotations" "dunlin.io/generated" "" $secret)) -}}the release already has another one
 {{- else if or .Values.tls.caSecret (ne .Values.tls.clientCertificates "none") -}}tls.caSecret and tls.clientCertificates need a CA of your own
 {{- else if .Values.external.enabled -}}it could not be reissued when the external names change
 {{- end -}}

@@ -1,5 +1,6 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
 {{- include "dunlin.validate" . -}}
+{{- include "dunlin.validateChoices" . -}}
 {{- include "dunlin.validateSecurity" . -}}
 {{- include "dunlin.validatePorts" . -}}
 {{- if not (include "dunlin.auth" .) }}
@@ -25,6 +26,15 @@ metadata:
     {{- end }}
     {{- if include "dunlin.sizesVolumes" . }}
     dunlin.io/sized-volumes: "yes"
+    {{- end }}
+    {{- with include "dunlin.minZones" . }}
+    dunlin.io/min-zones: {{ quote . }}
+    {{- end }}
+    {{- with include "dunlin.standalonePort" . }}
+    dunlin.io/standalone-port: {{ quote . }}
+    {{- end }}
+    {{- if include "dunlin.requiresRole" . }}
+    dunlin.io/require-role: "yes"
     {{- end }}
     {{- include "dunlin.keep" . | trim | nindent 4 }}
 data:

@@ -54,7 +54,7 @@ spec:
           port: replica
         - protocol: TCP
           port: sentinel
-        {{- if .Values.sentinel.standalonePort }}
+        {{- if include "dunlin.standalonePort" . }}
         - protocol: TCP
           port: standalone
         {{- end }}

@@ -75,7 +75,7 @@ spec:
       {{- if or (ne .Values.topology.zoneSpread "none") (include "dunlin.balanced" .) }}
       topologySpreadConstraints:
         {{- if ne .Values.topology.zoneSpread "none" }}
-        {{- include "dunlin.spreadConstraint" (dict "root" . "shard" $shard "key" "topology.kubernetes.io/zone" "required" (eq .Values.topology.zoneSpread "required")) | nindent 8 }}
+        {{- include "dunlin.spreadConstraint" (dict "root" . "shard" $shard "key" "topology.kubernetes.io/zone" "required" (eq .Values.topology.zoneSpread "required") "minDomains" (include "dunlin.minZones" .)) | nindent 8 }}
         {{- end }}
         {{- if include "dunlin.balanced" . }}
         {{- include "dunlin.spreadConstraint" (dict "root" . "shard" $shard "key" "kubernetes.io/hostname" "required" true) | nindent 8 }}

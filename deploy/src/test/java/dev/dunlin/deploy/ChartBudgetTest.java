@@ -99,7 +99,7 @@ class ChartBudgetTest {
 
     @Test
     void givenArgoCd_whenRendered_thenOnlyTheNodesAndTheControlPlaneHaveABudget() {
-        Chart chart = helm(3, 1).withoutLookups().set("auth.existingSecret", "login").render();
+        Chart chart = helm(3, 1).asArgoCd().render();
 
         assertThat(chart.all(PodDisruptionBudget.class))
                 .map(budget -> budget.getMetadata().getName())

@@ -197,11 +197,8 @@ class ChartFollowersTest {
         Chart chart = helm.set("standby.active", true).render();
 
         assertThat(nodeArguments(chart))
-                .containsSequence("--standby-ask-partner", "yes")
-                .doesNotContain(
-                        "--http-active-port",
-                        "--standby-require-role",
-                        "--standby-remote-demotion");
+                .containsSequence("--standby-ask-partner", "yes", "--standby-require-role", "yes")
+                .doesNotContain("--http-active-port", "--standby-remote-demotion");
         assertThat(
                         nodeArguments(
                                 helm.set("standby.requireRole", true)

@@ -72,7 +72,7 @@ class ChartPlacementTest {
                         helm(),
                         upgrade(helm()),
                         helm().set("topology.zoneSpread", "none"),
-                        argoCd().set("topology.hostAntiAffinity", "balanced"))) {
+                        helm().asArgoCd())) {
             assertThat(machineConstraints(helm))
                     .singleElement()
                     .satisfies(constraint -> {
@@ -101,13 +101,9 @@ class ChartPlacementTest {
                         upgrade(earlier),
                         upgrade(upgrade(earlier)),
                         helm().given(leftVolume),
-                        argoCd())) {
+                        helm().asArgoCd().set("topology.hostAntiAffinity", "preferred"))) {
             assertThat(machineConstraints(helm)).isEmpty();
         }
-    }
-
-    private static HelmTemplate argoCd() {
-        return helm().withoutLookups().set("auth.existingSecret", "login");
     }
 
     private static List<TopologySpreadConstraint> machineConstraints(HelmTemplate helm) {

@@ -35,7 +35,7 @@ class ChartPortsTest {
 
         assertThat(arguments(chart, 0))
                 .contains(
-                        "--primary-port 6380 --replica-port 6382 --sentinel-port 26379 --cluster-voters all");
+                        "--primary-port 6380 --replica-port 6382 --sentinel-port 26379 --standalone-port 6383 --cluster-voters all");
         assertThat(port(chart, "").getTargetPort().getStrVal()).isEqualTo("primary");
         assertThat(port(chart, "-replicas").getTargetPort().getStrVal()).isEqualTo("replica");
         assertThat(port(chart, "-sentinel").getPort()).isEqualTo(26379);
@@ -70,7 +70,8 @@ class ChartPortsTest {
                                 .get(1)
                                 .getPorts())
                 .anyMatch(port -> "standalone".equals(port.getPort().getStrVal()));
-        assertThat(oneShard(2).call()).doesNotContain("standalone-port");
+        assertThat(oneShard(2).set("sentinel.standalonePort", 0).call())
+                .doesNotContain("standalone");
         assertThatThrownBy(helm.set("sentinel.standalonePort", 6380)::call)
                 .hasMessageContaining("has another use");
     }
@@ -141,8 +142,8 @@ class ChartPortsTest {
         assertThat(helm.call()).as("the chart makes a password").contains("kind: Secret");
         Chart open = Chart.helm("default.yaml").set("auth.enabled", false).render();
         assertThatThrownBy(helm.given(open.stored())::call)
-                .hasMessageContaining("auth.enabled=false if you mean that");
-        assertThat(helm.set("auth.enabled", false).call())
+                .hasMessageContaining("auth.acceptNoPassword=true if you mean that");
+        assertThat(helm.set("auth.acceptNoPassword", true).call())
                 .contains(
                         "external-dns.kubernetes.io/hostname",
                         "external-dns.alpha.kubernetes.io/hostname",

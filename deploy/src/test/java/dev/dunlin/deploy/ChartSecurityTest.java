@@ -111,6 +111,7 @@ class ChartSecurityTest {
     @Test
     void givenNoKubernetesToAsk_whenRendered_thenTheUserMustChooseASecretOrNoPassword()
             throws IOException {
+        helm.set("topology.hostAntiAffinity", "balanced");
         for (Object enabled : List.of("auto", true)) {
             assertThatThrownBy(() -> helm.set("auth.enabled", enabled).notes(DryRun.CLIENT))
                     .hasMessageContaining("For a new release, set auth.existingSecret")

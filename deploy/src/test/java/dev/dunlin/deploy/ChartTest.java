@@ -368,8 +368,7 @@ class ChartTest {
 
     @Test
     void givenNoSize_whenAReleaseMayHaveVolumesOf8Gi_thenTheyStay() {
-        Chart argoCd =
-                Chart.helm(DEFAULT).withoutLookups().set("auth.existingSecret", "login").render();
+        Chart argoCd = Chart.helm(DEFAULT).asArgoCd().render();
         Chart upgraded = Chart.helm(DEFAULT).given(argoCd.stored()).render();
 
         assertThat(List.of(argoCd, upgraded))

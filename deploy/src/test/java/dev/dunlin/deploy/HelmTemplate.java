@@ -66,6 +66,13 @@ final class HelmTemplate {
         return given(Map.of("/api/v1/namespaces/shop/configmaps", FakeKubernetes.ABSENT));
     }
 
+    /// The same, with the values that the chart then asks of every new release.
+    HelmTemplate asArgoCd() {
+        return withoutLookups()
+                .set("auth.existingSecret", "login")
+                .set("topology.hostAntiAffinity", "balanced");
+    }
+
     /// {@return all objects as YAML, except those of hooks}
     String call() {
         String ours = Path.of("target/kubeconfig").toAbsolutePath().toString();

@@ -39,6 +39,8 @@ public record PodSettings(long limitBytes, List<String> directives, List<String>
                         "scale",
                         chart,
                         "--kube-version=1.31.0",
+                        // The chart asks for these, but none changes what a node is given.
+                        "--set=topology.hostAntiAffinity=balanced,persistence.size=8Gi",
                         "--set="
                                 + values
                                 + moreValues.stream()
