@@ -5,12 +5,18 @@ import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.backup.compare.CompareOptions;
 import dev.dunlin.backup.compare.Comparison;
+import dev.dunlin.backup.compare.Outcome;
 import dev.dunlin.backup.compare.Report;
+import dev.dunlin.backup.load.model.Guess;
+import dev.dunlin.backup.load.model.KeyFilter;
+import dev.dunlin.backup.load.model.KeyPattern;
+import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.options.SourceNameOptions;
 import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.command.transfer.AcceptOptions;
 import dev.dunlin.cli.command.transfer.DataOptions;
 import dev.dunlin.cli.command.transfer.KeyPatterns;
 import dev.dunlin.cli.command.transfer.PartnerOptions;
@@ -19,6 +25,8 @@ import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.data.Results;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -35,6 +43,9 @@ import picocli.CommandLine.Option;
             "Exits with 0 if the copies are equal, 5 if they differ, and 6 if that is undecided."
         },
         footer = {
+            "",
+            "If --match or --database chooses no key on either side, it exits with 4, unless",
+            "you add --accept unmatched-patterns.",
             "",
             "With -o json, .status contains the verdict, the counts, the findings and the",
             "slots that were notCompared. Values are never printed.",
@@ -119,6 +130,8 @@ final class CompareCommand implements Callable<Integer> {
                     "Leave larger JSON documents, vector sets and filters undecided, because they cannot be read in parts. Default: ${DEFAULT-VALUE}.")
     int wholeMb;
 
+    @Mixin AcceptOptions accept = new AcceptOptions();
+
     @Mixin DataOptions cluster = new DataOptions();
 
     private ExitCode verdict = ExitCode.FAILED;
@@ -168,7 +181,18 @@ final class CompareCommand implements Callable<Integer> {
                         ? run.open()
                                 .add(source.servers(session, cluster, sourceName, run).impatient())
                         : null;
+        Set<OmissionKind> accepted = accept.kinds();
         Report report = new Comparison(from, copy, options, run.progress()).run();
+        KeyPattern keys = options.keys();
+        if (report.verdict() == Outcome.EQUAL && report.keys() == 0) {
+            Optional<Guess> guess =
+                    keys == null
+                            ? Optional.ofNullable(database).map(Guess::ofDatabase)
+                            : KeyFilter.of(keys).unmatched();
+            if (guess.isPresent()) {
+                guess.get().requireAccepted(accepted, run.progress());
+            }
+        }
         verdict =
                 switch (report.verdict()) {
                     case EQUAL, TOLERATED -> ExitCode.OK;

@@ -5,6 +5,7 @@ import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.backup.Catalog;
 import dev.dunlin.backup.ClusterTag;
+import dev.dunlin.backup.HeldBackups;
 import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.archive.ArchiveLog;
 import dev.dunlin.backup.archive.PointInTime;
@@ -60,6 +61,10 @@ import picocli.CommandLine.Option;
             "4 if the target has keys or too little memory, the archive lacks the time, or",
             "an omission is known before the copy; 5 if the backup or the archive is",
             "damaged, or the copy is inexact.",
+            "",
+            "It also exits with 4 instead of guessing: if a pattern matches no key (--accept",
+            "unmatched-patterns), or if it would take the newest backup while an older one",
+            "is held (--accept held-backup).",
             "",
             "Without a terminal, it needs --yes to delete or overwrite keys, or to mix two",
             "clusters (exit 10).",
@@ -204,6 +209,9 @@ final class RestoreCommand implements Callable<Integer> {
                             ClusterTag.ofSeeds(cluster.servers(session, run), run.progress()))
                     .ifPresent(warning -> run.progress().note("warning: " + warning));
         }
+        if (point == null && !configuration.only) {
+            new HeldBackups(store, run.progress()).requireNonePassedOver(backup, load.accepted());
+        }
         if (!configuration.isWanted()) {
             Results.Result result = data(load, backup, point, run);
             run.progress()
@@ -220,6 +228,7 @@ final class RestoreCommand implements Callable<Integer> {
         // The settings come first, because they decide whether the data fits.
         load.requireTarget();
         backup.verify(run.progress());
+        load.requireChosenKeys(backup.inputs(), point == null ? List.of() : List.of(point));
         Plan plan = restore(content, backup, run);
         if (!target.dryRun && plan.getStepsCount() > 0) {
             target.stateBefore = "settings and users are restored, and no data was changed";

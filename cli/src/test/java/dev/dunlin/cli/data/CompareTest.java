@@ -377,10 +377,22 @@ class CompareTest {
     }
 
     @Test
-    void givenAPatternThatMatchesNothing_whenCompared_thenThereIsAWarning() throws IOException {
+    void givenAPatternThatMatchesNothing_whenCompared_thenItMustBeAccepted() throws IOException {
         single.run("SET a 1");
 
-        assertThat(compare(0, single, cluster, "--match", "b*").at("/warnings/0").asText())
+        assertThat(cluster.clusterctl(4, "compare", "--from", single.address(), "--match", "b*"))
+                .contains("matches no key", "--accept unmatched-patterns");
+        assertThat(
+                        compare(
+                                        0,
+                                        single,
+                                        cluster,
+                                        "--match",
+                                        "b*",
+                                        "--accept",
+                                        "unmatched-patterns")
+                                .at("/warnings/0")
+                                .asText())
                 .contains("no key", "--match");
     }
 

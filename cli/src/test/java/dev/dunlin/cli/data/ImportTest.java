@@ -96,6 +96,8 @@ class ImportTest {
         assertThat(target.clusterctl(4, "import", dump, "--merge"))
                 .contains("cluster-databases 10 ");
         target.clusterctl(0, "import", dump, "--exclude", "?", "--dry-run");
+        assertThat(target.clusterctl(4, "import", dump, "--database", 4, "--flush", "--yes"))
+                .contains("--database 4 chooses no key", "nothing was changed");
     }
 
     @ParameterizedTest
@@ -106,14 +108,14 @@ class ImportTest {
         source.run("MSET a:1 1 a:secret 1 b:1 1 b:tmp 1 c:1 1");
         String filter =
                 "--match a:* --match b:* --exclude *:secret --exclude *:tmp --exclude typo -o json ";
+        Object[] command = {
+            "import", "--from", source.address(), Words.of((filter + mode).strip())
+        };
 
-        assertThat(
-                        target.clusterctl(
-                                0,
-                                "import",
-                                "--from",
-                                source.address(),
-                                Words.of((filter + mode).strip())))
+        assertThat(target.clusterctl(4, (Object) command))
+                .contains("leaves out no key", "--accept unmatched-patterns");
+        assertThat(target.contents()).isEmpty();
+        assertThat(target.clusterctl(0, command, "--accept", "unmatched-patterns"))
                 .contains("warning: --exclude \"typo\" leaves out no key")
                 .containsOnlyOnce(" no key")
                 .containsPattern("\"filtered\" ?: 3")

@@ -97,6 +97,52 @@ class RetentionTest {
     }
 
     @Test
+    void givenAHeldBackup_whenTheNewestIsRestored_thenItMustBeNamedOrAccepted() throws IOException {
+        String good = backUpAndKeepOne();
+        shop.run("FLUSHALL", "SET heartbeat 1");
+        String newest = backUpAndKeepOne();
+        Object[] restore = {"restore", place, "--only-missing"};
+
+        assertThat(shop.clusterctl(4, (Object) restore))
+                .contains(good + " is held from before FLUSHALL", "--accept held-backup");
+        assertThat(shop.clusterctl(0, restore, "--accept", "held-backup"))
+                .contains("warning: the newest backup");
+        shop.clusterctl(0, "restore", place.resolve(newest), "--only-missing");
+        shop.clusterctl(0, "restore", place.resolve(good), "--only-missing");
+        assertThat(shop.run("GET order:1")).isEqualTo("open");
+        shop.clusterctl(0, "backup", place, "--release", good);
+        assertThat(shop.clusterctl(0, (Object) restore)).doesNotContain("is held");
+    }
+
+    @Test
+    void givenAHeldBackup_whenSlotsAreRecoveredFromTheNewest_thenItMustBeAccepted()
+            throws IOException {
+        String good = backUpAndKeepOne();
+        shop.run("FLUSHALL", "SET heartbeat 1");
+        backUpAndKeepOne();
+        shop.each("CLUSTER", "DURABILITY", "HOLD-SLOTS", System.currentTimeMillis(), "0-16383");
+        Object[] recover = {"recover", "--from", place, "--yes"};
+
+        assertThat(shop.clusterctl(4, (Object) recover)).contains(good + " is held");
+        shop.clusterctl(0, recover, "--accept", "held-backup");
+        assertThat(shop.contents()).containsOnlyKeys("heartbeat");
+    }
+
+    @Test
+    void givenAMistypedPattern_whenRestoredWithTheSettings_thenNeitherKeysNorSettingsChange()
+            throws IOException {
+        backup();
+        shop.run("SET staging 1");
+        Object[] restore = {"restore", place, "--flush", "--yes", "--exclude", "ordr:*"};
+
+        assertThat(shop.clusterctl(4, (Object) restore))
+                .contains("\"ordr:*\" leaves out no key", "nothing was changed");
+        assertThat(shop.clusterctl(4, restore, "--with-config"))
+                .containsSubsequence("finding the chosen keys", "nothing was changed");
+        assertThat(shop.contents()).containsOnlyKeys("order:1", "staging");
+    }
+
+    @Test
     void givenADatabaseThatWasEmptiedKeyByKey_whenBackupsRotate_thenOnlyACacheLosesTheLastGoodOne()
             throws IOException {
         String each = "redis.call('SELECT', ARGV[1]) for i=1,ARGV[2] do redis.call(ARGV[3], i) end";

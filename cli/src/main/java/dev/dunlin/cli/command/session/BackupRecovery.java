@@ -2,6 +2,7 @@
 package dev.dunlin.cli.command.session;
 
 import dev.dunlin.backup.Catalog;
+import dev.dunlin.backup.HeldBackups;
 import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.archive.PointInTime;
 import dev.dunlin.backup.load.SlotLoad;
@@ -86,6 +87,9 @@ public record BackupRecovery(
                         .toList();
         StoredBackup backup =
                 log.isEmpty() ? new Catalog(store).chosenFor(load) : log.getFirst().backup();
+        if (log.isEmpty()) {
+            new HeldBackups(store, run.progress()).requireNonePassedOver(backup, accepted);
+        }
         Optional<Instant> logEnd = log.stream().findFirst().map(PointInTime::time);
         String source =
                 backup.address() + logEnd.map(time -> " and the log up to " + time).orElse("");

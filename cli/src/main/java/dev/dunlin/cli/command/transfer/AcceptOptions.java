@@ -18,7 +18,7 @@ public final class AcceptOptions {
             paramLabel = "KIND",
             split = ",",
             description =
-                    "Go on, and exit with 0, although the copy has omissions of these kinds. The error names the kinds that it needs.")
+                    "Go on, and exit with 0, despite omissions or doubts of these kinds. The error names the kinds that it needs.")
     List<String> names = new ArrayList<>();
 
     /// {@return the kinds, in a set that the caller may change}

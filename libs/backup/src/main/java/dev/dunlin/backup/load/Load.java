@@ -13,6 +13,7 @@ import dev.dunlin.backup.load.check.MemoryCheck.Purpose;
 import dev.dunlin.backup.load.model.Approval;
 import dev.dunlin.backup.load.model.ChosenSlots;
 import dev.dunlin.backup.load.model.CopyVerdict;
+import dev.dunlin.backup.load.model.Guess;
 import dev.dunlin.backup.load.model.KeyChanges;
 import dev.dunlin.backup.load.model.KeyFilter;
 import dev.dunlin.backup.load.model.LoadCounts;
@@ -46,6 +47,8 @@ import dev.dunlin.base.cluster.SlotSet;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +85,9 @@ public final class Load {
     private long flushesBefore;
     private boolean overfills;
     private boolean switchOffered;
+
+    /// Whether the patterns and the database have passed their check.
+    private boolean hasChosenKeys;
 
     /// Whether later writes may meet a key that was evicted.
     private boolean copiesWrites;
@@ -120,6 +126,11 @@ public final class Load {
     public void omit(OmissionKind kind, String name) throws BackupException {
         losses.add(kind, name);
         new CopyVerdict(losses.all(), options.accepted()).requireAccepted();
+    }
+
+    /// {@return the kinds that the user has accepted}
+    public Set<OmissionKind> accepted() {
+        return options.accepted();
     }
 
     /// @param counts of this load or of its check
@@ -445,6 +456,8 @@ public final class Load {
         if (need != null) {
             throw need;
         }
+        requireChosenKeys(
+                trial.tally(), dryRuns.stream().anyMatch(dryRun -> !dryRun.slots().isEmpty()));
         target.requireDatabases(
                 dryRuns.stream().flatMap(dryRun -> dryRun.databases().stream()).toList());
         trial.tally().omissions().all().forEach(omission -> warnOfOmission(omission.text()));
@@ -464,11 +477,42 @@ public final class Load {
         KeyChanges changes =
                 new KeyComparison(trial, sample, dryRuns, progress)
                         .run(all.stream().anyMatch(Input::repeatsKeys));
-        Objects.requireNonNullElse(options.keys(), KeyFilter.ALL)
-                .warnings()
-                .forEach(warning -> progress.note("warning: " + warning));
         approval.show(changes);
         return new Checked(inputs, log, trial, changes, approval);
+    }
+
+    /// Throws if [#restore] would refuse a pattern or the database. It is for a command that changes something else first.
+    public void requireChosenKeys(List<? extends Input> backup, List<? extends Input> log)
+            throws IOException {
+        if (options.keys() == null && options.database() == null) {
+            return;
+        }
+        Target target = target();
+        List<? extends Input> inputs =
+                log.isEmpty()
+                        ? backup
+                        : List.of(staging.of(backup, log, target.taken(SlotSet.ALL), options));
+        var pass = new Pass(target, options, false, Pass.Log.NONE, null, new LoadCounts());
+        var phase = begin("finding the chosen keys", inputs);
+        for (Input input : inputs) {
+            input.read(new Replay(pass, input, new NoOutput()), phase);
+        }
+        requireChosenKeys(pass.tally(), false);
+    }
+
+    /// @param hasWrites whether a log writes to the chosen database
+    private void requireChosenKeys(LoadCounts read, boolean hasWrites) throws BackupException {
+        if (hasChosenKeys) {
+            return;
+        }
+        Optional<Guess> guess =
+                options.database() != null && read.entries().sum() == 0 && !hasWrites
+                        ? Optional.of(Guess.ofDatabase(options.database()))
+                        : Objects.requireNonNullElse(options.keys(), KeyFilter.ALL).unmatched();
+        if (guess.isPresent()) {
+            guess.get().requireAccepted(options.accepted(), progress);
+        }
+        hasChosenKeys = true;
     }
 
     private void warnOfOmission(String what) {

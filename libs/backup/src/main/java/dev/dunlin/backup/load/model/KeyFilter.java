@@ -3,6 +3,7 @@ package dev.dunlin.backup.load.model;
 
 import dev.dunlin.base.text.Escapes;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Chooses keys by name. An exclusion wins over a match.
@@ -19,12 +20,19 @@ public record KeyFilter(List<KeyPattern> included, List<KeyPattern> excluded) {
     }
 
     public boolean takes(byte[] key) {
-        return includes(key) && !anyMatches(excluded, key);
+        boolean isExcluded = anyMatches(excluded, key);
+        return (included.isEmpty() || anyMatches(included, key)) && !isExcluded;
     }
 
-    /// {@return whether it would take the key without its exclusions}
+    /// {@return whether it would take the key without its exclusions} For a key that may be gone at the end of a log, and so is no
+    /// proof that a `--match` chooses anything.
     public boolean includes(byte[] key) {
-        return included.isEmpty() || anyMatches(included, key);
+        return included.isEmpty() || included.stream().anyMatch(each -> each.wouldMatch(key));
+    }
+
+    /// Takes a key that the source has had at any time, which is proof enough that an exclusion is spelled right.
+    public void noteExisted(byte[] key) {
+        excluded.stream().filter(each -> !each.hasMatched()).forEach(each -> each.matches(key));
     }
 
     /// {@return whether it takes all data but the excluded keys, and so also the functions}
@@ -34,15 +42,16 @@ public record KeyFilter(List<KeyPattern> included, List<KeyPattern> excluded) {
 
     /// {@return a filter that takes the same keys, and no functions}
     public KeyFilter withoutFunctions() {
-        return onlyExcludes() ? new KeyFilter(List.of(new KeyPattern("*")), excluded) : this;
+        return onlyExcludes() ? new KeyFilter(List.of(KeyPattern.implied()), excluded) : this;
     }
 
-    /// {@return a warning for the patterns that have matched no key so far, which are probably mistyped}
-    public List<String> warnings() {
+    /// {@return the patterns that have matched no key so far, which are probably mistyped; empty if there is none}
+    public Optional<Guess> unmatched() {
         return Stream.concat(
                         unmatched("--match", included, "matches no key"),
                         unmatched("--exclude", excluded, "leaves out no key"))
-                .toList();
+                .reduce((first, second) -> first + "; " + second)
+                .map(Guess::ofUnmatched);
     }
 
     private static Stream<String> unmatched(String option, List<KeyPattern> patterns, String what) {
@@ -69,7 +78,7 @@ public record KeyFilter(List<KeyPattern> included, List<KeyPattern> excluded) {
                                         + what));
     }
 
-    /// After a match it still tries the patterns that have had none, for [#warnings].
+    /// After a match it still tries the patterns that have had none, for [#unmatched()].
     private static boolean anyMatches(List<KeyPattern> patterns, byte[] key) {
         boolean found = false;
         for (KeyPattern pattern : patterns) {

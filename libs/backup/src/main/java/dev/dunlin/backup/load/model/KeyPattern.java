@@ -31,8 +31,20 @@ public final class KeyPattern {
                 hex == null ? escape.group() : "\\" + (char) Integer.parseInt(hex, 16));
     }
 
-    public synchronized boolean matches(byte[] key) {
-        boolean matches = glob.matchesAll() || glob.matches(key);
+    /// {@return the pattern for all keys that no user has typed, and so cannot be mistyped}
+    static KeyPattern implied() {
+        var all = new KeyPattern("*");
+        all.matched = true;
+        return all;
+    }
+
+    /// Same as [#matches], but it does not count for [#hasMatched].
+    synchronized boolean wouldMatch(byte[] key) {
+        return glob.matchesAll() || glob.matches(key);
+    }
+
+    public boolean matches(byte[] key) {
+        boolean matches = wouldMatch(key);
         if (matches && !matched) {
             matched = true;
         }

@@ -50,7 +50,13 @@ public enum OmissionKind {
             "copy the file again while its server does not write"),
     JSON_RESULTS(
             "the results of JSON writes that Redis 8.8 would compute differently, if any",
-            "import a snapshot, or use --scan");
+            "import a snapshot, or use --scan"),
+    LATER_WRITES(
+            "the later writes to these keys",
+            "leave those keys out with --exclude, or use --only-missing instead of --merge"),
+    /// A [Guess], like the next.
+    UNMATCHED_PATTERNS("the keys that a mistyped option was meant for", "check the spelling"),
+    HELD_BACKUP("the keys that only a held backup has", "name the backup that you want");
 
     private final String text;
     private final String remedy;

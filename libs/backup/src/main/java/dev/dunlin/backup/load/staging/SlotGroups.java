@@ -70,6 +70,9 @@ final class SlotGroups implements Output {
 
     private void note(byte[] key) {
         int slot = Slot.ofKey(key);
+        if (keys != null) {
+            keys.noteExisted(key);
+        }
         if (!matching.contains(slot) && (keys == null || keys.includes(key))) {
             matching.add(slot);
         }

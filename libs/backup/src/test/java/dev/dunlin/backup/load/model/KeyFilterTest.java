@@ -27,8 +27,32 @@ class KeyFilterTest {
 
         assertThat(filter.takes("a1".getBytes(UTF_8))).isFalse();
 
-        assertThat(filter.warnings())
-                .containsExactly(
-                        "--match \"b\" matches no key", "--exclude \"a2,a3\" leaves out no key");
+        assertThat(filter.unmatched().map(Guess::sign))
+                .contains("--match \"b\" matches no key; --exclude \"a2,a3\" leaves out no key");
+    }
+
+    @Test
+    void givenAnExclusionOfKeysThatNoMatchChooses_whenTheyPass_thenItIsNotMistyped() {
+        var filter = new KeyFilter(patterns("a*"), patterns("b*"));
+
+        assertThat(filter.takes("a".getBytes(UTF_8))).isTrue();
+        assertThat(filter.takes("b".getBytes(UTF_8))).isFalse();
+
+        assertThat(filter.unmatched()).isEmpty();
+    }
+
+    @Test
+    void givenAKeyThatALogDeletes_whenItIsOnlyNoted_thenItProvesAnExclusionButNoMatch() {
+        var filter = new KeyFilter(patterns("a*"), patterns("a1"));
+
+        filter.noteExisted("a1".getBytes(UTF_8));
+
+        assertThat(filter.includes("a1".getBytes(UTF_8))).isTrue();
+        assertThat(filter.unmatched().map(Guess::sign)).contains("--match \"a*\" matches no key");
+    }
+
+    @Test
+    void givenNoTypedPattern_whenNoKeyPasses_thenNothingIsMistyped() {
+        assertThat(KeyFilter.ALL.withoutFunctions().unmatched()).isEmpty();
     }
 }
