@@ -7,6 +7,7 @@ import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.io.Reader;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -41,20 +42,25 @@ public final class Cli {
 
     /// Runs a command without anybody at the terminal.
     public Result run(String... args) {
-        return run("", false, args);
+        return run(Reader.nullReader(), false, args);
     }
 
     /// Runs a command at a terminal where somebody types `input`.
     public Result runInteractive(String input, String... args) {
+        return runInteractive(new StringReader(input), args);
+    }
+
+    /// Same, for a test that acts while the user is asked.
+    public Result runInteractive(Reader input, String... args) {
         return run(input, true, args);
     }
 
-    private Result run(String input, boolean interactive, String... args) {
+    private Result run(Reader input, boolean interactive, String... args) {
         var out = new ByteArrayOutputStream();
         var err = new ByteArrayOutputStream();
         var terminal =
                 new Terminal(
-                        new BufferedReader(new StringReader(input)),
+                        new BufferedReader(input),
                         new PrintStream(out, true, StandardCharsets.UTF_8),
                         new PrintStream(err, true, StandardCharsets.UTF_8),
                         interactive,

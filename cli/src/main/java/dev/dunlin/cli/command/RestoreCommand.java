@@ -2,6 +2,7 @@
 package dev.dunlin.cli.command;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
+import static dev.dunlin.base.advice.Advice.commandName;
 
 import dev.dunlin.backup.Catalog;
 import dev.dunlin.backup.ClusterTag;
@@ -10,9 +11,11 @@ import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.archive.ArchiveLog;
 import dev.dunlin.backup.archive.PointInTime;
 import dev.dunlin.backup.archive.RestoreTime;
+import dev.dunlin.backup.archive.WriteSearch;
 import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.model.ChosenSlots;
 import dev.dunlin.backup.load.model.CopyVerdict;
+import dev.dunlin.backup.load.model.Guess;
 import dev.dunlin.backup.load.model.KeyFilter;
 import dev.dunlin.backup.load.model.LoadCounts;
 import dev.dunlin.backup.load.model.OmissionKind;
@@ -64,7 +67,8 @@ import picocli.CommandLine.Option;
             "",
             "It also exits with 4 instead of guessing: if a pattern matches no key (--accept",
             "unmatched-patterns), or if it would take the newest backup while an older one",
-            "is held (--accept held-backup).",
+            "is held (--accept held-backup). An undo with --merge names the keys that were",
+            "written after the mistake, and overwrites them only with --accept later-writes.",
             "",
             "Without a terminal, it needs --yes to delete or overwrite keys, or to mix two",
             "clusters (exit 10).",
@@ -179,6 +183,9 @@ final class RestoreCommand implements Callable<Integer> {
             load.requireTarget();
         }
         PointInTime point = time == null ? null : open(store, instant, undo, run);
+        if (point != null && !configuration.only) {
+            checkUndo(point, load, run);
+        }
         StoredBackup backup = point == null ? new Catalog(store).chosenWhole() : point.backup();
         run.progress()
                 .note("reading " + backup.address() + " (" + Words.bytes(backup.bytes()) + ")");
@@ -246,6 +253,25 @@ final class RestoreCommand implements Callable<Integer> {
                 : PointInTime.open(store, instant, undo, scratch, run.open(), run.progress());
     }
 
+    private static void checkUndo(PointInTime point, Load load, DataRun run) throws IOException {
+        WriteSearch.Summary writes = point.undone().orElse(null);
+        if (writes == null) {
+            return;
+        }
+        if (!writes.changesKeys()) {
+            new Guess(
+                            OmissionKind.UNMATCHED_PATTERNS,
+                            "no write to a key matches from --to-time to --undo-until",
+                            "check the times, --undo-command and the patterns with "
+                                    + commandName("history"))
+                    .requireAccepted(load.accepted(), run.progress());
+        }
+        run.progress()
+                .note(
+                        "note: each key is restored as it was just before its first undone write or transaction, which may be after --to-time");
+        writes.partialUndo().ifPresent(warning -> run.progress().note("warning: " + warning));
+    }
+
     /// No time is safe as a default: a base backup lacks the later writes, and the latest time includes the mistake that is to be undone.
     private static void requireNoArchive(Store store, DataRun run) throws IOException {
         if (new ArchiveLog(store).newest() < 0) {
@@ -274,11 +300,6 @@ final class RestoreCommand implements Callable<Integer> {
     private Results.Result data(
             Load load, StoredBackup backup, @Nullable PointInTime point, DataRun run)
             throws IOException {
-        if (point != null && point.undoesWrites()) {
-            run.progress()
-                    .note(
-                            "note: each key is restored as it was just before its first undone write, which may be after --to-time");
-        }
         var source = LoadSource.of(backup, Optional.ofNullable(point).map(PointInTime::time));
         Preview preview = target.preview(source, session, cluster, run);
         LoadCounts tally =

@@ -137,12 +137,14 @@ public record HistoryResult(
         }
         var text = new Advice.Builder();
         if (all.changesKeys()) {
-            text.append("To undo all matching writes, and change no other key:\n  ")
+            text.append(
+                            "To undo all matching writes, with the rest of their scripts and transactions:\n  ")
                     .append(undo(all.firstMs(), all).orElseThrow())
                     .append(
                             all.onlyDeletes()
                                     ? "\nA key that exists again stays as it is; --merge instead of --only-missing overwrites it.\n"
-                                    : "\nThat loses the later writes to their keys, and deletes the keys that they have created.\n");
+                                    : "\nThat deletes the keys that they have created. It names the keys with later writes, and changes those only with --accept later-writes.\n");
+            all.partialUndo().ifPresent(warning -> text.append("warning: " + warning + "\n"));
         }
         if (pattern == null) {
             text.append("To take all data back to just before the first match:\n  ")

@@ -100,6 +100,13 @@ public final class Preview implements Approval {
     }
 
     @Override
+    public void showBeforeRefusal() {
+        if (dryRun) {
+            run.progress().note(requireNonNull(shown).text());
+        }
+    }
+
+    @Override
     public void require(KeyChanges changes) {
         if (question == null || question.yes) {
             return;

@@ -49,7 +49,14 @@ record PreviewView(
                         .append(line("Overwrite", named(keys.overwritten())))
                         .append(line("Delete", named(keys.deleted())))
                         .append(keys.kept().count() == 0 ? "" : line("Keep", named(keys.kept())))
-                        .append(line("After", named(changes.after())));
+                        .append(line("After", named(changes.after())))
+                        .append(
+                                changes.writtenLater().isNone()
+                                        ? ""
+                                        : line(
+                                                "Lose",
+                                                "the later writes to "
+                                                        + named(changes.writtenLater())));
         warnings().forEach(warning -> text.append("warning: ").append(warning).append('\n'));
         return Advice.of(
                 text.toString().stripTrailing(),
@@ -71,6 +78,7 @@ record PreviewView(
                 "overwritten", document(changes.keys().overwritten()),
                 "deleted", document(changes.keys().deleted()),
                 "kept", document(changes.keys().kept()),
+                "writtenLater", document(changes.writtenLater()),
                 "keysAfter", document(changes.after()),
                 "warnings", warnings(),
                 "backupArguments", backup().<Object>map(command -> command).orElse(List.of()));

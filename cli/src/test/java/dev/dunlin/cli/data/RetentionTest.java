@@ -131,14 +131,16 @@ class RetentionTest {
     @Test
     void givenAMistypedPattern_whenRestoredWithTheSettings_thenNeitherKeysNorSettingsChange()
             throws IOException {
+        shop.clusterctl(0, "config", "set", "hz=20", "--yes");
         backup();
+        shop.clusterctl(0, "config", "set", "hz=30", "--yes");
         shop.run("SET staging 1");
         Object[] restore = {"restore", place, "--flush", "--yes", "--exclude", "ordr:*"};
 
         assertThat(shop.clusterctl(4, (Object) restore))
                 .contains("\"ordr:*\" leaves out no key", "nothing was changed");
-        assertThat(shop.clusterctl(4, restore, "--with-config"))
-                .containsSubsequence("finding the chosen keys", "nothing was changed");
+        assertThat(shop.clusterctl(4, restore, "--with-config")).contains("leaves out no key");
+        assertThat(shop.each("CONFIG", "GET", "hz")).containsOnly("hz\n30");
         assertThat(shop.contents()).containsOnlyKeys("order:1", "staging");
     }
 

@@ -4,8 +4,11 @@ package dev.dunlin.cli.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.cluster.LoadReport;
+import dev.dunlin.cli.Cli;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;
+import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,11 +60,30 @@ class UndoTest {
             shop.run("SET {j}other new", "INCR {j}paid", "RENAME {j}paid {j}done");
             TestServers.between();
             shop.run("DEL order:4", "SET order:4 again");
+            shop.run("HSET {h}1 name ann", "SET {h}count 7");
+            shop.call(
+                    "EVAL",
+                    "redis.call('DECR', KEYS[2]) redis.call('DEL', KEYS[1]) redis.call('HSET', KEYS[1], 'wrong', 1) return 1",
+                    2,
+                    "{h}1",
+                    "{h}count");
+            for (String key : List.of("untouched", "rewritten", "same", "unarchived")) {
+                shop.run("SET job:" + key + " open", "APPEND job:" + key + " !");
+            }
+            shop.run("SET asked open", "SETRANGE asked 0 x");
+            TestServers.between();
+            shop.run("SET job:rewritten paid", "SET job:same open!");
             archive.stop();
+            shop.run("SET job:unarchived paid");
         }
     }
 
-    private static String undo(String query) {
+    private static String undo(String query, Object... options) {
+        return shop.clusterctl(0, printed(query), "--yes", options);
+    }
+
+    /// {@return the arguments of the undo that `history` prints, without `--dry-run`}
+    private static List<String> printed(String query) {
         String printed =
                 shop.cli().run(Programs.words("history", place, query.split(" ", -1))).out();
         String command =
@@ -69,15 +91,13 @@ class UndoTest {
                         .filter(line -> line.startsWith("  clusterctl"))
                         .findFirst()
                         .orElseThrow();
-        List<String> words =
-                Pattern.compile("'[^']*'|\\S+")
-                        .matcher(command)
-                        .results()
-                        .skip(1)
-                        .map(word -> word.group().replace("'", ""))
-                        .map(word -> word.equals("--dry-run") ? "--yes" : word)
-                        .toList();
-        return shop.clusterctl(0, words);
+        return Pattern.compile("'[^']*'|\\S+")
+                .matcher(command)
+                .results()
+                .skip(1)
+                .map(word -> word.group().replace("'", ""))
+                .filter(word -> !word.equals("--dry-run"))
+                .toList();
     }
 
     @Test
@@ -96,11 +116,85 @@ class UndoTest {
 
     @Test
     void givenRenames_whenUndone_thenTheKeysThatTheyHaveCreatedAreDeleted() throws Exception {
-        assertThat(undo("--command rename"))
+        assertThat(shop.clusterctl(4, printed("--command rename"), "--yes"))
+                .as("an INCR between the two renames")
+                .contains("the later writes to 1 key: \"{j}paid\"");
+        assertThat(undo("--command rename", "--accept", "later-writes"))
                 .contains("Delete:     1 key: \"{j}done\"", "; deleted 1 key");
 
         assertThat(shop.run("MGET {j}pending {j}other").lines()).containsExactly("1", "new");
         assertThat(shop.run("EXISTS {j}paid {j}done")).isEqualTo("0");
+    }
+
+    @Test
+    void givenAScript_whenOneOfItsCommandsIsUndone_thenAllItsKeysAreAsBeforeIt() throws Exception {
+        assertThat(printed("--key {h}* --command del")).contains("--merge");
+        assertThat(shop.clusterctl(0, printed("--key {h}1 --command del"), "--dry-run"))
+                .contains("leave out, such as \"{h}count\"");
+
+        undo("--key {h}* --command decr");
+
+        assertThat(shop.run("HGETALL {h}1").lines()).containsExactly("name", "ann");
+        assertThat(shop.run("GET {h}count")).isEqualTo("7");
+    }
+
+    @Test
+    void givenLaterWrites_whenUndone_thenTheirKeysAreNamedAndChangeOnlyIfAccepted()
+            throws Exception {
+        String query = "--key job:* --command append";
+        Map<String, String> before = shop.contents();
+
+        for (String mode : List.of("--dry-run", "--yes")) {
+            String refusal = shop.clusterctl(4, printed(query), mode);
+            assertThat(refusal).contains("the later writes to 3 keys", "--accept later-writes");
+            assertThat(refusal.lines().filter(line -> line.contains("would lack")))
+                    .singleElement()
+                    .asString()
+                    .contains("job:rewritten", "job:same", "job:unarchived")
+                    .doesNotContain("job:untouched");
+        }
+        assertThat(shop.contents()).isEqualTo(before);
+
+        undo(query, "--accept", "later-writes");
+
+        assertThat(shop.run("GET job:untouched")).isEqualTo("open");
+        assertThat(shop.run("GET job:unarchived")).isEqualTo("open");
+        assertThat(undo(query)).as("a repetition").doesNotContain("later writes to");
+    }
+
+    @Test
+    void givenAWriteAfterThePreview_whenTheUserConfirms_thenItIsNotOverwritten() throws Exception {
+        var answer =
+                new StringReader("y\n") {
+                    @Override
+                    public int read(char[] to, int offset, int length) throws IOException {
+                        shop.run("SET asked meanwhile");
+                        return super.read(to, offset, length);
+                    }
+                };
+
+        Cli.Result result =
+                shop.cli()
+                        .runInteractive(
+                                answer,
+                                Programs.words(
+                                        printed("--key asked --command setrange"),
+                                        "--seed",
+                                        shop.address()));
+
+        assertThat(result.status()).as(result.err()).isEqualTo(4);
+        assertThat(shop.run("GET asked")).isEqualTo("meanwhile");
+    }
+
+    @Test
+    void givenAMistypedCommand_whenUndone_thenItIsRefused() {
+        List<String> mistyped =
+                printed("--command lpop").stream()
+                        .map(word -> word.replace("lpop", "lpp"))
+                        .toList();
+
+        assertThat(shop.clusterctl(4, mistyped))
+                .contains("no write to a key matches", "--accept unmatched-patterns");
     }
 
     @Test

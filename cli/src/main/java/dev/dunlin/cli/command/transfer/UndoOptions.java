@@ -25,14 +25,16 @@ public final class UndoOptions {
             paramLabel = "TIME",
             description =
                     "Restore only the keys of the writes from --to-time to this time,"
-                            + " each as it was before the first of them. The command history prints both times.")
+                            + " each as it was before the first of them. A script or a transaction is undone whole."
+                            + " The command history prints both times.")
     @Nullable String until;
 
     @Option(
             names = "--undo-command",
             paramLabel = "NAME",
             split = ",",
-            description = "With --undo-until: undo only these commands.")
+            description =
+                    "With --undo-until: undo only these commands, and the rest of their scripts and transactions.")
     List<String> commands = new ArrayList<>();
 
     /// {@return null unless an undo is wanted}
@@ -56,6 +58,8 @@ public final class UndoOptions {
         }
         KeyFilter chosen = Objects.requireNonNullElse(keys, new KeyFilter(List.of(), List.of()));
         return new PointInTime.Undo(
-                new WriteFilter(chosen.withoutFunctions(), Set.copyOf(commands)), end);
+                new WriteFilter(chosen.withoutFunctions(), Set.copyOf(commands)),
+                end,
+                target.merge);
     }
 }

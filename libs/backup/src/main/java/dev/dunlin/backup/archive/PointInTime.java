@@ -11,9 +11,12 @@ import dev.dunlin.backup.feed.Cursor;
 import dev.dunlin.backup.feed.FeedRules;
 import dev.dunlin.backup.feed.Write;
 import dev.dunlin.backup.load.SlotLoad;
+import dev.dunlin.backup.load.model.LaterWrite;
 import dev.dunlin.backup.load.replay.Input;
 import dev.dunlin.backup.load.replay.LogReplay;
 import dev.dunlin.backup.load.replay.Replay;
+import dev.dunlin.backup.load.write.Output;
+import dev.dunlin.backup.load.write.Target;
 import dev.dunlin.backup.log.KeysOfWrite;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
@@ -34,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -45,8 +49,10 @@ import org.jspecify.annotations.Nullable;
 public final class PointInTime implements Input, Closeable {
     private static final int INTERVALS_SHOWN_MAX = 3;
 
-    /// Asks for only the keys of some later writes, each as it was just before the first of them.
-    public record Undo(WriteFilter writes, Instant until) {}
+    /// Asks for only the keys of some later writes and of their transactions, each as it was just before the first of those.
+    ///
+    /// @param overwrites whether existing keys are replaced, so that the rest of the log must be searched for their later writes
+    public record Undo(WriteFilter writes, Instant until, boolean overwrites) {}
 
     private final ArchiveLog log;
     private final @Nullable Undo undo;
@@ -59,6 +65,9 @@ public final class PointInTime implements Input, Closeable {
     private final List<Long> ends = new ArrayList<>();
 
     private List<SlotOrigin> origins = List.of();
+
+    /// Whether the file has all changes that are replayed.
+    private boolean hasReachedEnd;
 
     private PointInTime(Store store, RestorePoint point, @Nullable Undo undo, Path scratch)
             throws IOException {
@@ -195,30 +204,56 @@ public final class PointInTime implements Input, Closeable {
     private PointInTime download(long newest, Progress progress) throws IOException {
         Progress.Phase phase =
                 progress.begin("fetching the log", Math.max(1, point.timeMs() - base.fromMs()));
-        boolean wantsMore =
-                log.forEach(
-                        base.firstSegment(),
-                        newest,
-                        segment -> {
-                            long untilMs = segment.index().untilMs();
-                            file.write(bytes(), segment.object(), 0, segment.object().length);
-                            ends.add(bytes() + segment.object().length);
-                            if (point.lastMarkMs() == RestorePoint.WHOLE_LOG
-                                    && segment.index().sequence() == newest) {
-                                origins =
-                                        new FeedRules(Cursor.parse(segment.index().cursor()))
-                                                .origins();
-                            }
-                            phase.bytes().add(segment.object().length);
-                            phase.done()
-                                    .add(Math.max(0, untilMs - base.fromMs() - phase.done().sum()));
-                            return untilMs <= point.lastMarkMs();
-                        });
+        try {
+            boolean _ =
+                    log.forEach(
+                            base.firstSegment(),
+                            newest,
+                            segment -> {
+                                keep(segment.object(), segment.index(), newest, phase);
+                                return !hasReachedEnd || (undo != null && undo.overwrites);
+                            });
+        } catch (BackupException e) {
+            if (!hasReachedEnd || e.kind() != BackupException.Kind.DAMAGED) {
+                throw e;
+            }
+            progress.note(
+                    "warning: some later writes can be found only by their values, because "
+                            + e.getMessage());
+        }
         // An undo may end with the last write of the log.
-        if (wantsMore && undo == null && point.lastMarkMs() != RestorePoint.WHOLE_LOG) {
+        if (!hasReachedEnd && undo == null && point.lastMarkMs() != RestorePoint.WHOLE_LOG) {
             throw log.damaged(newest, "has changed while it was read");
         }
         return this;
+    }
+
+    private void keep(byte[] segment, ArchiveIndex index, long newest, Progress.Phase phase)
+            throws IOException {
+        file.write(bytes(), segment, 0, segment.length);
+        ends.add(bytes() + segment.length);
+        if (point.lastMarkMs() == RestorePoint.WHOLE_LOG && index.sequence() == newest) {
+            origins = new FeedRules(Cursor.parse(index.cursor())).origins();
+        }
+        phase.bytes().add(segment.length);
+        phase.done().add(Math.max(0, index.untilMs() - base.fromMs() - phase.done().sum()));
+        hasReachedEnd |= index.untilMs() > point.lastMarkMs();
+    }
+
+    /// {@return what is true of the writes that are undone; empty if this is no undo}
+    public Optional<WriteSearch.Summary> undone() throws IOException {
+        if (undo == null) {
+            return Optional.empty();
+        }
+        var search = new WriteSearch(new WriteSearch.Query(undo.writes, false, 0));
+        forEachChange(
+                change -> {
+                    if (isBetweenTheTimes(change)) {
+                        search.accept(change);
+                    }
+                },
+                _ -> {});
+        return Optional.of(search.summary());
     }
 
     public Instant time() {
@@ -256,6 +291,18 @@ public final class PointInTime implements Input, Closeable {
 
     @Override
     public void read(Replay replay, Progress.Phase phase) throws IOException {
+        forEachChange(
+                change -> {
+                    if (change.timeMs() <= point.lastMarkMs()) {
+                        replay(change, replay.log());
+                    } else {
+                        noteLater(change, LaterWrite.AFTER, replay.log());
+                    }
+                },
+                phase::addBytes);
+    }
+
+    private void forEachChange(Segment.Reader visitor, LongConsumer bytesRead) throws IOException {
         for (int i = 0; i < ends.size(); i++) {
             long sequence = base.firstSegment() + i;
             byte[] object = file.read(i == 0 ? 0 : ends.get(i - 1), ends.get(i)).readAllBytes();
@@ -263,40 +310,71 @@ public final class PointInTime implements Input, Closeable {
                     Segment.read(
                             object,
                             change -> {
-                                if (change.timeMs() <= point.lastMarkMs()
-                                        && !base.contains(sequence, change)) {
-                                    replay(change, replay.log());
+                                if (!base.contains(sequence, change)) {
+                                    visitor.accept(change);
                                 }
                             });
-            phase.addBytes(object.length);
+            bytesRead.accept(object.length);
             Parallel.giveWay();
         }
     }
 
-    /// No client sees the replay, so transactions need not stay whole on the way.
+    private boolean isBetweenTheTimes(Change change) {
+        return change.timeMs() > point.timeMs() && change.timeMs() <= point.lastMarkMs();
+    }
+
+    /// No client sees the replay, so transactions need not stay whole on the way. But each is undone whole or not at all.
     private void replay(Change change, LogReplay log) throws IOException {
+        WriteFilter undone =
+                undo != null && isBetweenTheTimes(change) && undo.writes.matches(change)
+                        ? undo.writes
+                        : null;
+        if (undone == null && isBetweenTheTimes(change)) {
+            noteLater(change, LaterWrite.BETWEEN, log);
+        }
         for (Write write : change.writes()) {
-            boolean undone = change.timeMs() > point.timeMs() && saveForUndo(write, log);
+            if (undone != null) {
+                forEachKey(write, undone.keysOf(write), log::saveForUndo);
+            }
             log.select(write.database());
             if (write instanceof Write.OnSlots onSlots && onSlots.clears()) {
-                log.clear(onSlots.slots(), onSlots.clearsAllDatabases(), undone);
+                log.clear(onSlots.slots(), onSlots.clearsAllDatabases(), undone != null);
             } else {
                 log.accept(write.words());
             }
         }
     }
 
-    /// {@return whether the write is to be undone}
-    private boolean saveForUndo(Write write, LogReplay log) throws IOException {
-        if (undo == null || !undo.writes.matches(write)) {
-            return false;
+    private void noteLater(Change change, LaterWrite when, LogReplay log) throws IOException {
+        if (undo == null || !undo.overwrites) {
+            return;
         }
-        for (byte[] key : undo.writes.keysOf(write)) {
-            for (int database : KeysOfWrite.databases(write.database(), write.words())) {
-                log.saveForUndo(database, key);
+        for (Write write : change.writes()) {
+            switch (write) {
+                case Write.OnKeys _ ->
+                        forEachKey(
+                                write,
+                                KeysOfWrite.of(write.words()),
+                                (database, key) -> log.noteLaterWrite(database, key, when));
+                case Write.OnSlots onSlots when onSlots.clears() ->
+                        log.noteLaterFlush(
+                                onSlots.slots(),
+                                onSlots.clearsAllDatabases()
+                                        ? Output.ALL_DATABASES
+                                        : write.database(),
+                                when);
+                case Write.OnSlots _ -> {}
             }
         }
-        return true;
+    }
+
+    private static void forEachKey(Write write, List<byte[]> keys, Target.KeyVisitor visitor)
+            throws IOException {
+        for (byte[] key : keys) {
+            for (int database : KeysOfWrite.databases(write.database(), write.words())) {
+                visitor.visit(database, key);
+            }
+        }
     }
 
     @Override

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.archive;
 
+import dev.dunlin.backup.feed.Change;
 import dev.dunlin.backup.feed.Write;
 import dev.dunlin.backup.load.model.KeyFilter;
 import dev.dunlin.backup.log.CommandText;
 import dev.dunlin.backup.log.KeysOfWrite;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,20 @@ public record WriteFilter(@Nullable KeyFilter keys, Set<String> commands) {
                 && (keys == null
                         || (write instanceof Write.OnSlots whole && whole.clears())
                         || !keysOf(write).isEmpty());
+    }
+
+    /// {@return whether any write of a transaction or a script matches} All its writes are then undone.
+    boolean matches(Change change) {
+        return change.writes().stream().anyMatch(this::matches);
+    }
+
+    /// {@return a key that a write changes, and that the filter does not take}
+    Optional<byte[]> otherKeyOf(Write write) {
+        return write instanceof Write.OnSlots || keys == null
+                ? Optional.empty()
+                : KeysOfWrite.of(write.words()).stream()
+                        .filter(key -> !keys.takes(key))
+                        .findFirst();
     }
 
     /// {@return those of the keys that a write changes which the filter takes}

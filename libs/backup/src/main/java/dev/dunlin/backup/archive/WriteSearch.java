@@ -6,6 +6,7 @@ import dev.dunlin.backup.feed.Write;
 import dev.dunlin.backup.log.CommandText;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
@@ -38,8 +39,22 @@ public final class WriteSearch {
     /// What is true of all matches, also of those beyond the limit. The times are those of [Found].
     ///
     /// @param changesKeys false if there are only commands such as FUNCTION and SWAPDB
-    /// @param onlyDeletes whether each of them deletes whole keys
-    public record Summary(long firstMs, long lastMs, boolean changesKeys, boolean onlyDeletes) {}
+    /// @param onlyDeletes whether they and the rest of their transactions do nothing to the chosen keys but delete them
+    /// @param otherKey one that they or the rest of their transactions change, and that the filter leaves out; escaped
+    public record Summary(
+            long firstMs,
+            long lastMs,
+            boolean changesKeys,
+            boolean onlyDeletes,
+            Optional<String> otherKey) {
+        /// {@return a warning if an undo takes back only a part of a command or a transaction}
+        public Optional<String> partialUndo() {
+            return otherKey.map(key ->
+                    "the same commands, scripts or transactions also changed keys that the patterns leave out, such as "
+                            + key
+                            + ", and those stay as they are");
+        }
+    }
 
     private final Query query;
     private final Queue<Found> newest = new PriorityQueue<>(BY_TIME);
@@ -48,25 +63,42 @@ public final class WriteSearch {
     private long lastMs;
     private boolean changesKeys;
     private boolean onlyDeletes = true;
+    private Optional<String> otherKey = Optional.empty();
 
     public WriteSearch(Query query) {
         this.query = query;
     }
 
     void accept(Change change) {
+        if (!query.filter.matches(change)) {
+            return;
+        }
         for (Write write : change.writes()) {
+            summarize(write);
             if (query.filter.matches(write)) {
                 accept(change.timeMs(), CommandText.name(write.words()), write);
             }
         }
     }
 
+    /// Takes any write that an undo of the matches takes back.
+    private void summarize(Write write) {
+        boolean deletes = DELETIONS.contains(CommandText.name(write.words()));
+        if (!query.filter.keysOf(write).isEmpty() || (write instanceof Write.OnSlots && deletes)) {
+            changesKeys = true;
+            onlyDeletes &= deletes;
+        }
+        otherKey =
+                otherKey.or(() ->
+                        query.filter
+                                .otherKeyOf(write)
+                                .map(key -> CommandText.escaped(key, WORD_BYTES_MAX)));
+    }
+
     private void accept(long timeMs, String command, Write write) {
         List<byte[]> keys = query.filter.keysOf(write);
         firstMs = Math.min(firstMs, timeMs);
         lastMs = Math.max(lastMs, timeMs);
-        changesKeys |= !keys.isEmpty() || DELETIONS.contains(command);
-        onlyDeletes &= DELETIONS.contains(command);
         String slots =
                 switch (write) {
                     case Write.OnKeys onKeys -> Integer.toString(onKeys.slot());
@@ -92,7 +124,7 @@ public final class WriteSearch {
     }
 
     public Summary summary() {
-        return new Summary(firstMs, lastMs, changesKeys, onlyDeletes);
+        return new Summary(firstMs, lastMs, changesKeys, onlyDeletes, otherKey);
     }
 
     public long matches() {

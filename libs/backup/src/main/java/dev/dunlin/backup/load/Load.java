@@ -3,6 +3,7 @@ package dev.dunlin.backup.load;
 
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
+import dev.dunlin.backup.compare.LaterWrites;
 import dev.dunlin.backup.configuration.LibraryRestorer;
 import dev.dunlin.backup.load.check.DryRunOutput;
 import dev.dunlin.backup.load.check.KeyComparison;
@@ -15,6 +16,7 @@ import dev.dunlin.backup.load.model.ChosenSlots;
 import dev.dunlin.backup.load.model.CopyVerdict;
 import dev.dunlin.backup.load.model.Guess;
 import dev.dunlin.backup.load.model.KeyChanges;
+import dev.dunlin.backup.load.model.KeyCount;
 import dev.dunlin.backup.load.model.KeyFilter;
 import dev.dunlin.backup.load.model.LoadCounts;
 import dev.dunlin.backup.load.model.LoadLosses;
@@ -25,6 +27,7 @@ import dev.dunlin.backup.load.replay.InputOverlap;
 import dev.dunlin.backup.load.replay.NeedsStaging;
 import dev.dunlin.backup.load.replay.Pass;
 import dev.dunlin.backup.load.replay.Replay;
+import dev.dunlin.backup.load.staging.StagedInput;
 import dev.dunlin.backup.load.staging.Staging;
 import dev.dunlin.backup.load.write.DeferredExpiry;
 import dev.dunlin.backup.load.write.ExpiryHold;
@@ -88,6 +91,9 @@ public final class Load {
 
     /// Whether the patterns and the database have passed their check.
     private boolean hasChosenKeys;
+
+    /// Null unless it is an undo that overwrites keys.
+    private @Nullable LaterWrites laterWrites;
 
     /// Whether later writes may meet a key that was evicted.
     private boolean copiesWrites;
@@ -200,6 +206,9 @@ public final class Load {
             announce(hold, target);
         }
         Checked data = check(target, backup, log, hold != null && hold.hidesLog(), approval);
+        if (!verdict(data.trial().tally()).passes()) {
+            approval.showBeforeRefusal();
+        }
         requireAccepted(data);
         if (options.dryRun()) {
             return data.trial().tally();
@@ -246,6 +255,10 @@ public final class Load {
     /// {@return the trial} Throws unless the user agrees. The load begins here, so call it within [LoadRecorder#record].
     public Pass approved(Checked data) throws IOException {
         data.approval().require(data.changes());
+        if (laterWrites != null) {
+            laterWrites.findNewer();
+            requireAccepted(data);
+        }
         recorder.start(data.approval().source(), data.trial().target(), data.changes());
         return data.trial();
     }
@@ -282,7 +295,11 @@ public final class Load {
             NeedsStaging why)
             throws IOException {
         progress.note("the log is replayed in a temporary node, because " + why.getMessage());
-        Input result = staging.of(inputs, log, target.taken(SlotSet.ALL), options);
+        StagedInput result = staging.of(inputs, log, target.taken(SlotSet.ALL), options);
+        if (options.existing() == LoadOptions.Existing.MERGE
+                && log.stream().anyMatch(Input::undoesWrites)) {
+            laterWrites = result.findLaterWrites(target, options, losses);
+        }
         return check(target, List.of(result), List.of(), purpose, approval);
     }
 
@@ -476,7 +493,9 @@ public final class Load {
         overfills = memory.overfills();
         KeyChanges changes =
                 new KeyComparison(trial, sample, dryRuns, progress)
-                        .run(all.stream().anyMatch(Input::repeatsKeys));
+                        .run(
+                                all.stream().anyMatch(Input::repeatsKeys),
+                                laterWrites == null ? KeyCount.NONE : laterWrites.found());
         approval.show(changes);
         return new Checked(inputs, log, trial, changes, approval);
     }

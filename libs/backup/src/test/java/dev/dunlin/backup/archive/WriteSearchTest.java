@@ -9,23 +9,39 @@ import dev.dunlin.backup.feed.Write;
 import dev.dunlin.backup.load.model.KeyFilter;
 import dev.dunlin.backup.load.model.KeyPattern;
 import dev.dunlin.formats.rdb.ValueCommands;
-import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class WriteSearchTest {
-    private static Change change(long timeMs, String command) {
+    private static Change change(long timeMs, String... commands) {
         return new Change(
                 "feed",
                 0,
                 timeMs,
-                List.of(
-                        requireNonNull(
-                                Write.of(
-                                        0,
-                                        ValueCommands.words((Object[]) command.split(" ", -1))))));
+                Stream.of(commands)
+                        .map(command -> ValueCommands.words((Object[]) command.split(" ", -1)))
+                        .map(words -> requireNonNull(Write.of(0, words)))
+                        .toList());
+    }
+
+    @Test
+    void givenADeletionInATransaction_whenFound_thenTheSummaryIsOfTheWholeTransaction() {
+        var search =
+                new WriteSearch(
+                        new WriteSearch.Query(
+                                new WriteFilter(KeyFilter.of(new KeyPattern("k*")), Set.of("DEL")),
+                                false,
+                                10));
+
+        search.accept(change(1, "DEL k1", "HSET k1 f v", "INCR count"));
+
+        assertThat(search.matches()).isEqualTo(1);
+        assertThat(search.summary())
+                .isEqualTo(new WriteSearch.Summary(1, 1, true, false, Optional.of("\"count\"")));
     }
 
     @ParameterizedTest
@@ -72,7 +88,8 @@ class WriteSearchTest {
         search.accept(change(40, "DEL a"));
 
         assertThat(search.matches()).isEqualTo(3);
-        assertThat(search.summary()).isEqualTo(new WriteSearch.Summary(10, 30, true, false));
+        assertThat(search.summary())
+                .isEqualTo(new WriteSearch.Summary(10, 30, true, false, Optional.empty()));
         assertThat(search.found())
                 .map(write -> write.words().getLast())
                 .containsExactly('"' + "x".repeat(256) + "\"...", "\"\\x1b\\\"\\x0a\"");

@@ -27,7 +27,8 @@ import java.util.function.Function;
 public record KeyComparison(
         Pass trial, KeySample sample, List<DryRunOutput> dryRuns, Progress progress) {
     /// @param repeatsKeys whether a key may have been read twice
-    public KeyChanges run(boolean repeatsKeys) throws IOException {
+    /// @param writtenLater see [KeyChanges#writtenLater]
+    public KeyChanges run(boolean repeatsKeys, KeyCount writtenLater) throws IOException {
         boolean merges = trial.options().merges();
         KeyCount before = targetKeys();
         KeyCount source =
@@ -50,7 +51,8 @@ public record KeyComparison(
                 hasHeldSlots(),
                 sample.flushed(),
                 savedAt(),
-                copiedUntil());
+                copiedUntil(),
+                writtenLater);
     }
 
     private KeyCount targetKeys() throws IOException {

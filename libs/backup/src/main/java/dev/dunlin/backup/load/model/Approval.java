@@ -24,6 +24,9 @@ public interface Approval {
     /// Called in a dry run too.
     void show(KeyChanges changes) throws IOException;
 
+    /// Called after [#show] if a restore is refused, so that a dry run has no result to print the changes with.
+    default void showBeforeRefusal() {}
+
     /// Called before the first write. Throws to prevent it.
     void require(KeyChanges changes);
 }

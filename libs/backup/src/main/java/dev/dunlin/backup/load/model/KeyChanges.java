@@ -12,6 +12,7 @@ import java.util.Optional;
 /// @param flushed keys of the source that a flush in its log has deleted
 /// @param savedAt the time in the oldest RDB file; empty if one has none, or if a log follows
 /// @param copiedUntil up to when the target's own archive or backups have its writes; empty if its nodes know of none
+/// @param writtenLater the keys of an undo whose later writes it loses
 public record KeyChanges(
         KeyCount before,
         KeyCount after,
@@ -20,7 +21,8 @@ public record KeyChanges(
         boolean held,
         KeyCount flushed,
         Optional<Instant> savedAt,
-        Optional<Instant> copiedUntil) {
+        Optional<Instant> copiedUntil,
+        KeyCount writtenLater) {
     /// For a source that cannot be read yet.
     public static final KeyChanges UNKNOWN =
             new KeyChanges(
@@ -31,7 +33,8 @@ public record KeyChanges(
                     false,
                     KeyCount.NONE,
                     Optional.empty(),
-                    Optional.empty());
+                    Optional.empty(),
+                    KeyCount.NONE);
 
     /// @param overwritten keys of both sides that get the source's value, which may be the same
     /// @param kept keys of both sides that keep the target's value

@@ -26,6 +26,12 @@ public record KeyCount(long count, Accuracy accuracy, List<String> names) {
         return new KeyCount(count, Accuracy.EXACT, List.of());
     }
 
+    /// {@return a key as [#names] has it}
+    public static String nameOf(int database, byte[] key) {
+        return CommandText.escaped(key, NAME_BYTES_MAX)
+                + (database == 0 ? "" : " in database " + database);
+    }
+
     /// {@return whether it is certain that there is no such key}
     public boolean isNone() {
         return count == 0 && accuracy == Accuracy.EXACT;
@@ -59,9 +65,7 @@ public record KeyCount(long count, Accuracy accuracy, List<String> names) {
 
         public void add(int database, byte[] key) {
             if (count++ < NAMES_MAX) {
-                names.add(
-                        CommandText.escaped(key, NAME_BYTES_MAX)
-                                + (database == 0 ? "" : " in database " + database));
+                names.add(nameOf(database, key));
             }
         }
 

@@ -3,6 +3,7 @@ package dev.dunlin.backup.load.replay;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.backup.load.model.LaterWrite;
 import dev.dunlin.backup.load.write.Output;
 import dev.dunlin.backup.load.write.Pipelines;
 import dev.dunlin.backup.load.write.Target;
@@ -12,7 +13,9 @@ import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.formats.rdb.ValueCommands;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 
 /// Saves each key of a temporary node just before the first write that is to be undone changes it (ADR 58).
@@ -45,7 +48,18 @@ public final class EarlierValues {
     /// The keys that writes have named. Some did not exist yet, and so have no copy.
     private final Set<Key> named = new HashSet<>();
 
+    /// The slots that undone flushes have emptied, by database or [Output#ALL_DATABASES]. Their keys are saved, but not named.
+    private final Map<Integer, SlotSet> flushed = new HashMap<>();
+
+    private final Map<Key, LaterWrite> later = new HashMap<>();
+
     private long nameBytes;
+
+    /// Gets the keys that an undo changes.
+    @FunctionalInterface
+    public interface Visitor {
+        void visit(Key key, LaterWrite later) throws IOException;
+    }
 
     /// @param divisible whether the replay can be repeated with fewer slots
     public EarlierValues(Target node, Pipelines out, boolean divisible) {
@@ -55,9 +69,36 @@ public final class EarlierValues {
     }
 
     void save(int database, byte[] key) throws IOException {
-        if (!named.add(new Key(database, key))) {
-            return;
+        if (named.add(new Key(database, key))) {
+            count(key);
+            send(database, key, "COPY", key, key, "DB", FIRST_COPY_DATABASE + database);
         }
+    }
+
+    /// Takes a write that is not undone.
+    void noteWrite(int database, byte[] name, LaterWrite when) throws IOException {
+        var key = new Key(database, name);
+        int slot = Slot.ofKey(name);
+        boolean mayBeSaved =
+                named.contains(key)
+                        || flushed.getOrDefault(database, SlotSet.EMPTY).contains(slot)
+                        || flushed.getOrDefault(Output.ALL_DATABASES, SlotSet.EMPTY).contains(slot);
+        if (mayBeSaved && later.putIfAbsent(key, when) == null) {
+            count(name);
+        }
+    }
+
+    /// Takes a flush that is not undone.
+    void noteFlush(SlotSet slots, int database, LaterWrite when) {
+        for (Key key : named) {
+            if ((database == Output.ALL_DATABASES || database == key.database)
+                    && slots.contains(Slot.ofKey(key.bytes()))) {
+                later.putIfAbsent(key, when);
+            }
+        }
+    }
+
+    private void count(byte[] key) throws BackupException {
         nameBytes += (long) NAME_OVERHEAD_BYTES + key.length;
         if (nameBytes > NAME_BYTES_MAX) {
             throw new BackupException(
@@ -67,13 +108,15 @@ public final class EarlierValues {
                             ? Link.MORE_MEMORY
                             : "undo them in steps, each with a narrower --match");
         }
-        send(database, key, "COPY", key, key, "DB", FIRST_COPY_DATABASE + database);
     }
 
     /// Carries out a flush, which must not delete the copies.
     ///
     /// @param undone whether to save its keys
     void flush(SlotSet slots, int database, boolean undone) throws IOException {
+        if (undone) {
+            flushed.merge(database, slots, SlotSet::union);
+        }
         forEachKey((number, key) -> {
             if (number < FIRST_COPY_DATABASE
                     && (database == Output.ALL_DATABASES || database == number)
@@ -84,6 +127,22 @@ public final class EarlierValues {
                 send(number, key, "UNLINK", key);
             }
         });
+    }
+
+    /// Call it after the replay and before [#finish], while the node has both the saved keys and what the undone writes have left.
+    public void forEachUndone(Visitor visitor) throws IOException {
+        out.drain();
+        for (Key key : named) {
+            visitor.visit(key, later.getOrDefault(key, LaterWrite.NONE));
+        }
+        if (!flushed.isEmpty()) {
+            forEachKey((number, name) -> {
+                var key = new Key(number - FIRST_COPY_DATABASE, name);
+                if (key.database >= 0 && !named.contains(key)) {
+                    visitor.visit(key, later.getOrDefault(key, LaterWrite.NONE));
+                }
+            });
+        }
     }
 
     /// Leaves only the saved keys in the node. {@return the keys that the writes have created}

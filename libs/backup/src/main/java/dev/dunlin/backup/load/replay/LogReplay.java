@@ -4,6 +4,7 @@ package dev.dunlin.backup.load.replay;
 import static dev.dunlin.base.advice.Advice.clusterctl;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.backup.load.model.LaterWrite;
 import dev.dunlin.backup.load.model.LoadOptions;
 import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.backup.load.write.Output;
@@ -84,6 +85,22 @@ public final class LogReplay {
     public void saveForUndo(int ofDatabase, byte[] key) throws IOException {
         if (earlier != null && input.slots().contains(Slot.ofKey(key))) {
             earlier.save(ofDatabase, key);
+        }
+    }
+
+    /// Says that a write which is not undone changes this key.
+    public void noteLaterWrite(int ofDatabase, byte[] key, LaterWrite when) throws IOException {
+        if (earlier != null && input.slots().contains(Slot.ofKey(key))) {
+            earlier.noteWrite(ofDatabase, key, when);
+        }
+    }
+
+    /// Same for a flush.
+    ///
+    /// @param ofDatabase may be [Output#ALL_DATABASES]
+    public void noteLaterFlush(SlotSet slots, int ofDatabase, LaterWrite when) {
+        if (earlier != null) {
+            earlier.noteFlush(slots, ofDatabase, when);
         }
     }
 

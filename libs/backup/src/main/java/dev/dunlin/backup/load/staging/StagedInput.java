@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load.staging;
 
+import dev.dunlin.backup.compare.LaterWrites;
+import dev.dunlin.backup.load.model.LoadCounts;
+import dev.dunlin.backup.load.model.LoadLosses;
+import dev.dunlin.backup.load.model.LoadOptions;
 import dev.dunlin.backup.load.replay.EarlierValues;
 import dev.dunlin.backup.load.replay.Input;
 import dev.dunlin.backup.load.replay.Pass;
@@ -27,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// Only the last part is kept, on disk. So if there are several, each reading replays them again.
 ///
 /// Thread: one at a time.
-final class StagedInput implements Input, Closeable {
+public final class StagedInput implements Input, Closeable {
     /// The snapshot's keys of a part are as long as this share of the node's memory. The rest is for their overhead, and for what the log adds.
     private static final double SNAPSHOT_SHARE = 0.4;
 
@@ -44,7 +48,9 @@ final class StagedInput implements Input, Closeable {
     private final List<List<SlotGroups.Group>> parts = new ArrayList<>();
     private final long memoryBytes;
     private final Resources files = new Resources();
+    private final Resources checks = new Resources();
     private @Nullable Input last;
+    private @Nullable UndoCheck undoCheck;
 
     /// The keys of the last part that undone writes have created.
     private Set<EarlierValues.Key> created = Set.of();
@@ -80,6 +86,20 @@ final class StagedInput implements Input, Closeable {
             parts.getLast().add(group);
             bytes += group.bytes();
         }
+    }
+
+    /// {@return what the first reading finds out about the keys of an undo}
+    ///
+    /// @param losses gets the names of those with later writes
+    public LaterWrites findLaterWrites(Target target, LoadOptions options, LoadLosses losses)
+            throws IOException {
+        LaterWrites later =
+                checks.add(new LaterWrites(target, pass.target(), losses, scratch, quiet));
+        undoCheck =
+                new UndoCheck(
+                        new Pass(target, options, false, Pass.Log.NONE, null, new LoadCounts()),
+                        later);
+        return later;
     }
 
     @Override
@@ -185,6 +205,9 @@ final class StagedInput implements Input, Closeable {
             }
             out.drain();
             if (earlier != null) {
+                if (undoCheck != null) {
+                    undoCheck.check(earlier, wanted);
+                }
                 created = earlier.finish();
             }
             return true;
@@ -216,6 +239,8 @@ final class StagedInput implements Input, Closeable {
 
     @Override
     public void close() throws IOException {
-        files.close();
+        try (checks) {
+            files.close();
+        }
     }
 }
