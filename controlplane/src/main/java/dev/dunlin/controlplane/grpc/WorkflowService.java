@@ -17,6 +17,7 @@ import dev.dunlin.controlplane.v1.WatchWorkflowRequest;
 import dev.dunlin.controlplane.v1.Workflow;
 import dev.dunlin.controlplane.v1.WorkflowServiceGrpc;
 import dev.dunlin.controlplane.workflow.Changes;
+import dev.dunlin.controlplane.workflow.Retries;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import dev.dunlin.controlplane.workflow.run.WorkflowRunner;
 import io.grpc.stub.StreamObserver;
@@ -89,10 +90,17 @@ public final class WorkflowService extends WorkflowServiceGrpc.WorkflowServiceIm
                 observer,
                 () -> {
                     var status = find(request.getId()).status();
-                    return ProtoMapper.workflow(status).toBuilder()
+                    return withSteering(status)
                             .addAllMoves(ProtoMapper.moves(status.plan()))
                             .build();
                 });
+    }
+
+    private Workflow.Builder withSteering(
+            dev.dunlin.controlplane.workflow.journal.Workflow.Status status) {
+        return ProtoMapper.workflow(status).toBuilder()
+                .setRole(NeededRoles.toSteer(status.plan().kind()).word())
+                .setSupersededBy(runner.supersededBy(status).orElse(""));
     }
 
     private dev.dunlin.controlplane.workflow.journal.Workflow find(String id) throws Refused {
@@ -131,7 +139,7 @@ public final class WorkflowService extends WorkflowServiceGrpc.WorkflowServiceIm
                     var response = ListWorkflowsResponse.newBuilder();
                     int limit = request.getLimit() > 0 ? request.getLimit() : LIST_DEFAULT;
                     runner.list(limit)
-                            .forEach(status -> response.addWorkflows(ProtoMapper.workflow(status)));
+                            .forEach(status -> response.addWorkflows(withSteering(status)));
                     return response.build();
                 });
     }
@@ -177,7 +185,11 @@ public final class WorkflowService extends WorkflowServiceGrpc.WorkflowServiceIm
 
     @Override
     public void retry(RetryWorkflowRequest request, StreamObserver<Workflow> observer) {
-        steer(request.getId(), "retry", observer, () -> runner.retry(request.getId()));
+        steer(
+                request.getId(),
+                "retry",
+                observer,
+                () -> new Retries(changes).retry(request.getId()));
     }
 
     @Override

@@ -110,7 +110,7 @@ public final class Harness implements AutoCloseable {
     }
 
     Workflow.Status retry(String id) throws Exception {
-        return await(runner.retry(id));
+        return await(new Retries(changes).retry(id));
     }
 
     public void awaitRunning() throws InterruptedException {

@@ -9,6 +9,8 @@ import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
 import dev.dunlin.controlplane.workflow.plan.Plan;
+import dev.dunlin.controlplane.workflow.plan.Refused;
+import dev.dunlin.controlplane.workflow.plan.RetryRules;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -104,16 +106,55 @@ class RoleChangesTest {
     }
 
     @Test
-    void givenAMigrationThatWasCancelledAndUndone_whenItIsRetried_thenItSucceeds()
+    void givenACancelledMigrationAndALaterOne_whenTheFirstIsRetried_thenItIsRefusedAsStale()
             throws Exception {
         Workflow.Status cancelled = cancelAt(16, fill());
-        harness.complete(harness.changes.undo(cancelled.id()));
+        Workflow.Status later =
+                harness.run(harness.changes.reshard(List.of(), ADDED, 0, SlotSet.of(6000)));
 
-        Workflow.Status retried = harness.retry(cancelled.id());
+        assertStale(cancelled, later.id() + " was started after it");
+        assertThat(added.slots.count()).isEqualTo(17);
+    }
 
-        assertThat(retried.state()).isEqualTo(Workflow.State.SUCCEEDED);
-        assertThat(retried.progress().slotsDone()).isEqualTo(SOME.count());
+    @Test
+    void givenSlotsThatAnotherControlPlaneHasMoved_whenAMigrationIsRetried_thenItIsRefusedAsStale(
+            @TempDir Path otherJournal) throws Exception {
+        Workflow.Status cancelled = cancelAt(16, fill());
+        try (var other = new Harness(otherJournal, cluster)) {
+            other.complete(other.changes.reshard(List.of(), ADDED, 0, SlotSet.of(6000)));
+        }
+
+        assertStale(cancelled, "other slots have moved to or from " + ADDED + " since");
+    }
+
+    @Test
+    void givenARemovedReplicaAndAFailover_whenAMigrationIsRetried_thenItSucceeds()
+            throws Exception {
+        Workflow.Status cancelled = cancelAt(16, fill());
+        harness.complete(harness.changes.removeNode("127.0.0.1:7005"));
+        cluster.failOver(cluster.at(7001));
+
+        assertThat(harness.retry(cancelled.id()).state()).isEqualTo(Workflow.State.SUCCEEDED);
         assertThat(added.slots).isEqualTo(SOME);
+    }
+
+    @Test
+    void givenAPlanThatOnlyClosesASlot_whenItIsComparedWithTheCluster_thenItIsNotStale()
+            throws Exception {
+        cluster.at(7002).migrating.put(100, cluster.at(7001).id);
+        Plan plan = harness.changes.reshard(List.of(), "127.0.0.1:7001", 0, SlotSet.of(100));
+
+        assertThat(plan.moves()).isNotEmpty();
+        assertThat(RetryRules.reshardedPrimary(plan, harness.changes.snapshot().topology()))
+                .isEmpty();
+    }
+
+    private void assertStale(Workflow.Status workflow, String reason) {
+        assertThatThrownBy(() -> harness.retry(workflow.id()))
+                .hasMessageEndingWith("is stale, because " + reason)
+                .isInstanceOfSatisfying(
+                        Refused.class,
+                        refused -> assertThat(refused.code()).isEqualTo(Refused.Code.STALE_PLAN));
     }
 
     @Test
@@ -124,8 +165,7 @@ class RoleChangesTest {
                 cancelAt(17, harness.changes.reshard(List.of(), ADDED, 0, ofTwoShards));
         Workflow.Status undo = harness.run(harness.changes.undo(cancelled.id()));
 
-        assertThatThrownBy(() -> harness.retry(cancelled.id()))
-                .hasMessageEndingWith("was undone by " + undo.id());
+        assertStale(cancelled, undo.id() + " was started after it");
     }
 
     @Test

@@ -18,6 +18,7 @@ import dev.dunlin.controlplane.workflow.known.KnownNodes;
 import dev.dunlin.controlplane.workflow.migration.SlotMigration;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Refused;
+import dev.dunlin.controlplane.workflow.plan.RetryRules;
 import dev.dunlin.controlplane.workflow.plan.Step;
 import dev.dunlin.controlplane.workflow.plan.WarmNodes;
 import java.io.IOException;
@@ -273,6 +274,14 @@ public final class WorkflowRunner implements AutoCloseable {
 
     /// Runs the rest of a workflow that failed or was cancelled.
     public synchronized Workflow retry(String id) throws Refused, IOException {
+        Workflow workflow = requireRetryable(id);
+        change(workflow, Workflow.State.RUNNING, null);
+        run(workflow, true);
+        return workflow;
+    }
+
+    /// {@return the workflow; throws [Refused] if the journal forbids a retry now}
+    public synchronized Workflow requireRetryable(String id) throws Refused {
         Workflow workflow = require(id);
         var state = workflow.status().state();
         if (state != Workflow.State.FAILED && state != Workflow.State.CANCELLED) {
@@ -285,25 +294,24 @@ public final class WorkflowRunner implements AutoCloseable {
                             + "; only a failed or cancelled workflow can be retried",
                     clusterctl("workflow show", id));
         }
-        requireNotUndone(workflow.status());
+        Optional<String> later = supersededBy(workflow.status());
+        if (later.isPresent()) {
+            throw RetryRules.stale(id, later.get() + " was started after it");
+        }
         requireRoomFor(workflow.status().plan().kind());
-        change(workflow, Workflow.State.RUNNING, null);
-        run(workflow, true);
         return workflow;
     }
 
-    /// A retry would skip the migrations that were done, and so would succeed without their slots.
-    private void requireNotUndone(Workflow.Status status) throws Refused {
-        for (Workflow.Status other : list(Integer.MAX_VALUE)) {
-            if (other.plan().undoes().equals(status.id())
-                    && other.progress().slotsDone() > 0
-                    && status.plan().slotsBefore(status.stepsDone()) > 0) {
-                throw new Refused(
-                        Refused.Code.STALE_PLAN,
-                        "workflow " + status.id() + " was undone by " + other.id(),
-                        "run its command again to plan for the cluster as it is now");
-            }
+    /// {@return the first later workflow that has made this failed or cancelled one stale}
+    public synchronized Optional<String> supersededBy(Workflow.Status status) {
+        if (!status.state().ended() || status.state() == Workflow.State.SUCCEEDED) {
+            return Optional.empty();
         }
+        return workflows.tailMap(status.id(), false).values().stream()
+                .map(Workflow::status)
+                .filter(later -> RetryRules.supersedes(later.plan(), status.plan()))
+                .map(Workflow.Status::id)
+                .findFirst();
     }
 
     public synchronized Workflow require(String id) throws Refused {
