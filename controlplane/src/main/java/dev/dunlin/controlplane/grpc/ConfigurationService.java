@@ -28,6 +28,7 @@ import dev.dunlin.controlplane.v1.ListConfigurationVersionsResponse;
 import dev.dunlin.controlplane.v1.ReadLibraryRequest;
 import dev.dunlin.controlplane.workflow.Changes;
 import dev.dunlin.controlplane.workflow.ConfigurationChanges;
+import dev.dunlin.controlplane.workflow.HeldSetting;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import io.grpc.stub.StreamObserver;
@@ -57,9 +58,15 @@ public final class ConfigurationService
                     ClusterConfiguration now = configuration.read(snapshot);
                     var response = Configuration.newBuilder().setVersion(now.stored().version());
                     Set<ConfigItem> drifting = configuration.drifting(snapshot, now);
+                    String holder = configuration.held().map(HeldSetting::workflowId).orElse("");
                     now.items(kinds(request.getKind()), bytes(request.getPatternsList()))
                             .forEach(item ->
-                                    response.addItems(item(now, item, drifting.contains(item))));
+                                    response.addItems(
+                                            item(now, item, drifting.contains(item))
+                                                    .setHeldBy(
+                                                            item.equals(HeldSetting.ITEM)
+                                                                    ? holder
+                                                                    : "")));
                     snapshot.topology().nodes().stream()
                             .filter(node ->
                                     node.address() == null
@@ -71,7 +78,7 @@ public final class ConfigurationService
                 });
     }
 
-    private static ConfigurationItem item(
+    private static ConfigurationItem.Builder item(
             ClusterConfiguration now, ConfigItem item, boolean drifts) {
         var message =
                 ConfigurationItem.newBuilder()
@@ -98,7 +105,7 @@ public final class ConfigurationService
                     .ifPresent(value -> shown.setValue(ItemText.shown(item.kind(), value)));
             message.addVariants(shown);
         }
-        return message.build();
+        return message;
     }
 
     @Override

@@ -102,7 +102,37 @@ public final class ConfigurationChanges {
             if (!digest.equals(step.previousDigest()) && !digest.equals(step.digest())) {
                 throw ConfigurationPreconditions.stale(step.version() - 1, newest.version());
             }
+            if (held().isPresent()) {
+                requireNotHeld(stored(step).changedSince(newest));
+            }
         }
+    }
+
+    private StoredConfiguration stored(Step.StoreConfiguration step) throws Refused {
+        try {
+            return files.read(step.digest());
+        } catch (IOException e) {
+            throw new Refused(
+                    Refused.Code.STALE_PLAN,
+                    "the plan's configuration cannot be read: " + e,
+                    "make a new plan");
+        }
+    }
+
+    /// {@return what a running workflow sets for its own duration}
+    public Optional<HeldSetting> held() {
+        return HeldSetting.of(changes.runner().running());
+    }
+
+    private void requireNotHeld(List<ConfigItem> changed) throws Refused {
+        Optional<HeldSetting> held = held();
+        if (held.isPresent() && changed.contains(HeldSetting.ITEM)) {
+            throw held.get().refusal();
+        }
+    }
+
+    private ClusterConfiguration released(ClusterConfiguration now) {
+        return held().map(held -> held.released(now)).orElse(now);
     }
 
     private ConfigurationPreconditions preconditions(ClusterSnapshot snapshot) {
@@ -119,7 +149,7 @@ public final class ConfigurationChanges {
         } catch (NodeException e) {
             findings.add(ConfigurationChecks.storedUnread(e.text()));
         }
-        ClusterConfiguration now = read(snapshot, stored);
+        ClusterConfiguration now = released(read(snapshot, stored));
         var failures = new TreeMap<HostPort, NodeException>();
         findings.addAll(
                 ConfigurationChecks.run(
@@ -135,7 +165,7 @@ public final class ConfigurationChanges {
 
     /// {@return the items for which [#findings] reports drift}
     public Set<ConfigItem> drifting(ClusterSnapshot snapshot, ClusterConfiguration now) {
-        return now.drifting(previews(preconditions(snapshot), now.stored()));
+        return released(now).drifting(previews(preconditions(snapshot), now.stored()));
     }
 
     private static Map<HostPort, Map<ConfigItem, String>> previews(
@@ -450,6 +480,7 @@ public final class ConfigurationChanges {
                     String.valueOf(e.getMessage()),
                     Advice.of(clusterctl("user --help"), " (or config, function)"));
         }
+        requireNotHeld(next.changedSince(now.stored()));
         List<HostPort> outdated =
                 snapshot.answering(node ->
                         Info.configurationVersion(snapshot.infoOf(node)) != now.stored().version());
