@@ -8,6 +8,7 @@ import dev.dunlin.base.file.DataFiles;
 import dev.dunlin.base.http.HttpPages;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.controlplane.console.ConsoleOptions;
+import dev.dunlin.controlplane.console.ConsoleRoute;
 import dev.dunlin.controlplane.console.ConsoleServer;
 import dev.dunlin.controlplane.console.JsonGateway;
 import dev.dunlin.controlplane.events.EventLog;
@@ -44,6 +45,7 @@ import dev.dunlin.controlplane.reconcile.Layout;
 import dev.dunlin.controlplane.reconcile.Platform;
 import dev.dunlin.controlplane.reconcile.Reconciler;
 import dev.dunlin.controlplane.secrets.Renewals;
+import dev.dunlin.controlplane.v1.ConsoleSession;
 import dev.dunlin.controlplane.workflow.Changes;
 import dev.dunlin.controlplane.workflow.context.Pacer;
 import dev.dunlin.controlplane.workflow.context.RetryPolicy;
@@ -63,6 +65,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -180,6 +183,7 @@ public final class ControlPlane implements AutoCloseable {
                         ProtoReflectionServiceV1.newInstance());
         ServerBuilder<?> builder = listener.builder();
         var guarded = new ArrayList<>(services.stream().map(access::guard).toList());
+        var served = new CompletableFuture<ConsoleSession>();
         if (consoleOptions != null) {
             guarded.add(
                     access.guard(
@@ -189,7 +193,7 @@ public final class ControlPlane implements AutoCloseable {
                                     poller,
                                     () -> reconciler.map(Reconciler::advice).orElse(Advice.of()),
                                     client,
-                                    this::consolePort)));
+                                    served::join)));
         }
         guarded.forEach(builder::addService);
         CallMetrics callMetrics = null;
@@ -223,6 +227,12 @@ public final class ControlPlane implements AutoCloseable {
                             new JsonGateway(guarded, calls, callMetrics));
         }
         server.start();
+        if (consoleOptions != null) {
+            served.complete(
+                    ConsoleRoute.of(consoleOptions, port(), listener.tls() != null).toBuilder()
+                            .setPort(consolePort())
+                            .build());
+        }
         if (leads == null) {
             poller.start();
         }

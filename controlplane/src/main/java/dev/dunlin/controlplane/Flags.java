@@ -131,6 +131,20 @@ final class Flags {
     @Nullable String consoleHosts;
 
     @Option(
+            names = "--console-server",
+            paramLabel = "HOST:PORT",
+            description =
+                    "The --server of the clusterctl commands that the console shows. Default: --listen, with this machine's name in place of 0.0.0.0.")
+    @Nullable String consoleServer;
+
+    @Option(
+            names = "--console-dir",
+            paramLabel = "DIR",
+            description =
+                    "For a local cluster, the --dir that these commands have instead. clusterctl up sets it.")
+    @Nullable Path consoleDirectory;
+
+    @Option(
             names = "--log-format",
             paramLabel = "FORMAT",
             description = "text (default) or json. $DUNLIN_LOG_LEVEL sets the level.")

@@ -52,12 +52,15 @@ public record Options(
         needs("--kubernetes", flags.kubernetes, "--ensure-shards", flags.shards);
         needs("--ensure-durability", flags.durability, "--ensure-shards", flags.shards);
         needs("--console-hosts", flags.consoleHosts, "--console-listen", flags.consoleListen);
+        needs("--console-server", flags.consoleServer, "--console-listen", flags.consoleListen);
+        needs("--console-dir", flags.consoleDirectory, "--console-listen", flags.consoleListen);
         needs("--tls-client-ca", flags.tlsClientCa, "--tls-cert", flags.tlsCert);
         needs("--node-tls-cert", flags.nodeTlsCert, "--node-tls-ca", flags.nodeTlsCa);
         List<HostPort> seeds = seeds(flags.seeds);
         Durability durability = durability(flags);
+        InetSocketAddress listen = address("--listen", flags.listen);
         return new Options(
-                address("--listen", flags.listen),
+                listen,
                 flags.dataDirectory,
                 seeds,
                 flags.shards == null || flags.replicas == null
@@ -79,7 +82,11 @@ public record Options(
                         ? null
                         : ConsoleOptions.of(
                                 address("--console-listen", flags.consoleListen),
-                                flags.consoleHosts),
+                                flags.consoleHosts,
+                                flags.consoleServer == null
+                                        ? listen
+                                        : address("--console-server", flags.consoleServer),
+                                flags.consoleDirectory),
                 logFormat(flags.logFormat));
     }
 

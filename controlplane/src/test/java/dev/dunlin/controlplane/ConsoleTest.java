@@ -115,6 +115,20 @@ class ConsoleTest {
     }
 
     @Test
+    void givenAControlPlaneOnAServer_whenASessionIsRead_thenItSaysHowClusterctlReachesIt()
+            throws IOException {
+        String session = "POST /api/v1/ConsoleService/GetSession";
+        start();
+        assertThat(send(session, "", LOCAL, JSON))
+                .contains("\"localDirectory\":\"\",\"server\":\"127.0.0.1:" + controlPlane.port());
+        controlPlane.close();
+
+        start("--console-server", "127.0.0.2:7443");
+
+        assertThat(send(session, "", LOCAL, JSON)).contains("\"server\":\"127.0.0.2:7443\"");
+    }
+
+    @Test
     void givenAnHttp10Client_whenItCalls_thenTheAnswerHasNoChunks() throws IOException {
         start();
 

@@ -346,6 +346,8 @@ public final class LocalCluster {
         command.add("127.0.0.1:" + process.port());
         command.add("--console-listen");
         command.add("127.0.0.1:" + Ports.forConsole(process.port()));
+        command.add("--console-dir");
+        command.add(directory.path().toString());
         command.add("--data-dir");
         command.add(data.toString());
         command.add("--seeds");

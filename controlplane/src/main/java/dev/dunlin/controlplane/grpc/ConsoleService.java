@@ -26,7 +26,6 @@ import dev.dunlin.controlplane.workflow.run.WorkflowRunner;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.concurrent.Executors;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /// `ConsoleService` of the API.
@@ -40,22 +39,22 @@ public final class ConsoleService extends ConsoleServiceGrpc.ConsoleServiceImplB
     private final SharedLoad load;
     private final SlowCommands slowCommands;
     private final NodeClients clients;
-    private final IntSupplier port;
+    private final Supplier<ConsoleSession> served;
 
     /// Subscribes to the polls of `poller`.
     ///
     /// @param upkeep as for [ClusterService]
-    /// @param port where the console is served
+    /// @param served the part of a session that is the same for all callers
     public ConsoleService(
             Changes changes,
             WorkflowRunner runner,
             ClusterPoller poller,
             Supplier<Advice> upkeep,
             NodeClient client,
-            IntSupplier port) {
+            Supplier<ConsoleSession> served) {
         this.changes = changes;
         this.poller = poller;
-        this.port = port;
+        this.served = served;
         var round = new Round(Executors::newVirtualThreadPerTaskExecutor);
         feed = new ConsoleFeed(changes, runner, poller, upkeep, client, round);
         load = new SharedLoad(changes);
@@ -70,10 +69,9 @@ public final class ConsoleService extends ConsoleServiceGrpc.ConsoleServiceImplB
         Replies.unary(
                 observer,
                 () ->
-                        ConsoleSession.newBuilder()
+                        served.get().toBuilder()
                                 .setCaller(caller.name())
                                 .setRole(caller.role().word())
-                                .setPort(port.getAsInt())
                                 .build());
     }
 
