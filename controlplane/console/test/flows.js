@@ -35,6 +35,7 @@ const workflow = (number, fields) => ({
   createdMs: `${NOW}`,
   endedMs: `${NOW + 1000}`,
   acceptedLosses: [],
+  role: 'operator',
   ...fields,
 });
 
@@ -74,6 +75,7 @@ const replies = () => ({
       workflow(4, { title: 'undo wf-000003', undoes: 'wf-000003', progress: { slotsDone: 288, slotsTotal: 288, keysDone: '90' } }),
       workflow(3, {
         title: 'rebalance slots',
+        supersededBy: 'wf-000004',
         state: 'WORKFLOW_STATE_CANCELLED',
         progress: { slotsDone: 288, slotsTotal: 4096, keysDone: '90' },
       }),
@@ -82,6 +84,7 @@ const replies = () => ({
         state: 'WORKFLOW_STATE_CANCELLED',
         progress: { slotsDone: 0, slotsTotal: 300, keysDone: '0' },
       }),
+      workflow(1, { title: 'drain', state: 'WORKFLOW_STATE_CANCELLED', supersededBy: 'wf-000002' }),
     ],
   },
   'CheckService/Run': {
@@ -115,6 +118,8 @@ async function readTheHistory({ tab }) {
   assert.deepEqual(await buttons('Rebalance slots'), ['Undo…']);
   assert.deepEqual(await buttons('Migrate slots'), ['Retry…', 'Undo…']);
   assert.deepEqual(await buttons('Change setting hz'), []);
+  assert.deepEqual(await buttons('cannot be retried, because wf-000002'), []);
+  await tab.see('cannot be retried, because wf-000002');
   assert.deepEqual(await row('Change setting hz').locator('.command').allInnerTexts(), ['clusterctl config get --all']);
   assert.match(await row('Recover').locator('.badge.warn').innerText(), /Succeeded with a loss/);
   await tab.check('flows-history');

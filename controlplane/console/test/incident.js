@@ -261,7 +261,7 @@ async function readTheOutage(tab) {
   await tab.see('No drift');
 
   await tab.go('Slots');
-  assert.deepEqual(await page.getByLabel('Move to').locator('option').allInnerTexts(), [address(4)]);
+  assert.deepEqual(await page.getByLabel('Move to').locator('option').allInnerTexts(), ['Choose…', address(4)]);
   await tab.check('incident-slots');
 
   await tab.go('Traffic');

@@ -56,6 +56,7 @@ export async function viewOnly(tab, cluster) {
   assert.ok(await tab.button('Review the plan').isDisabled());
   await tab.go('Readiness');
   await tab.see('No node knows of a backup or an archive.');
+  await tab.see(`clusterctl check --copies --dir ${cluster.directory}`);
   await tab.button('Run the checklist').click();
   for (const text of ['Not ready', 'clusterctl backup PLACE']) await tab.see(text);
   await tab.check('readiness');
@@ -121,7 +122,7 @@ export async function changeSetting(tab) {
   await page.getByLabel('Setting', { exact: true }).fill('maxmemory');
   await tab.button('Set everywhere…').click();
   await tab.see('The setting maxmemory needs a value');
-  await page.locator('.command', { hasText: /^clusterctl config unset maxmemory$/ }).waitFor();
+  await page.locator('.command', { hasText: /^clusterctl config unset maxmemory --dir \S+$/ }).waitFor();
   assert.match(tab.errors.pop() ?? '', /400/);
   await page.getByLabel('Setting', { exact: true }).fill('maxmemory-policy');
   await page.getByLabel('Value').fill('allkeys-lru');

@@ -10,6 +10,7 @@ import { freezePrimary } from './freeze.js';
 import { incident } from './incident.js';
 import { thousandNodes } from './large.js';
 import { changeSetting, lookAround, loseProcesses, rebalance, viewOnly } from './live.js';
+import { openTab } from './open-tab.js';
 import { stalls } from './stalls.js';
 import { Tab } from './tab.js';
 import { traffic } from './traffic.js';
@@ -47,6 +48,7 @@ try {
   assert.equal(await cluster.missingKeys(), 0);
   await changeSetting(tab);
   await truthfulPages(await Tab.open(browser, values.pictures), cluster.url);
+  await openTab(await Tab.open(browser, values.pictures), cluster.url);
   await thousandNodes(await Tab.open(browser), cluster.url);
   await incident(await Tab.open(browser, values.pictures), cluster.url);
   await stalls(await Tab.open(browser, values.pictures), cluster.url);

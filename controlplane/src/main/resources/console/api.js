@@ -51,7 +51,7 @@ export async function call(method, request = {}) {
  * Resolves when the stream has ended.
  * @template {keyof Api.Replies} M
  * @param {M} method @param {object} request @param {AbortSignal} signal @param {(message: Api.Replies[M]) => void} onMessage
- * @param {() => void} [onAlive] called whenever something arrives, also the empty line of a quiet stream
+ * @param {() => void} [onAlive] called whenever whole lines have arrived, also the empty line of a quiet stream
  */
 export async function stream(method, request, signal, onMessage, onAlive) {
   const silent = new AbortController();
@@ -73,6 +73,6 @@ export async function stream(method, request, signal, onMessage, onAlive) {
       if (error) throw new ApiError(error);
       onMessage(result);
     }
-    onAlive?.();
+    if (rest === '') onAlive?.();
   }
 }

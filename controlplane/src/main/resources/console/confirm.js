@@ -2,7 +2,7 @@
 // The dialog that asks before every change.
 import { ApiError } from './api.js';
 import { h, render } from './dom.js';
-import { capital, clusterLabel } from './format.js';
+import { clusterLabel } from './format.js';
 import { changes, load, state } from './state.js';
 import { commandLine, failure, form, notice } from './widgets.js';
 
@@ -60,11 +60,11 @@ export function confirmChange({ title, text, verb, warnings, consent, fields, li
         h('h2', { id: 'question' }, title),
         cluster && h('p', {}, 'Cluster ', h('strong', {}, cluster)),
         h('p', {}, text),
-        warnings?.slice(0, WARNINGS_MAX).map((warning) => notice('warn', capital(warning))),
+        warnings?.slice(0, WARNINGS_MAX).map((warning) => notice('warn', warning)),
         consent && h('label.consent', {}, h('input', { type: 'checkbox', required: true }), consent),
         h('div.fields', {}, fields?.()),
         commandLine(line(value)),
-        failure(result.error),
+        failure(result.error, !outdated),
         h(
           'footer',
           {},

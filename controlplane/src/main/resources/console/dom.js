@@ -2,7 +2,7 @@
 // Builds and updates elements. A string always becomes a text node, never markup.
 
 const SVG_TAGS = new Set(['svg', 'path', 'line', 'text', 'g', 'title']);
-const HANDLERS = /** @type {const} */ (['onclick', 'onsubmit', 'oninput', 'onchange', 'onkeydown']);
+const HANDLERS = /** @type {const} */ (['onclick', 'onsubmit', 'oninput', 'onchange', 'onkeydown', 'onfocus']);
 
 /** @type {WeakMap<Element, (canvas: HTMLCanvasElement) => void>} */
 const painters = new WeakMap();
@@ -53,6 +53,7 @@ export function render(parent, content) {
 
 /** @param {Element} parent @param {Node[]} wanted */
 function patchChildren(parent, wanted) {
+  if (wanted.length > 0 && wanted.every(hasId)) return patchList(parent, wanted);
   const present = [...parent.childNodes];
   wanted.forEach((next, index) => {
     const old = present[index];
@@ -62,6 +63,23 @@ function patchChildren(parent, wanted) {
     else if (old.nodeValue !== next.nodeValue) old.nodeValue = next.nodeValue;
   });
   for (const old of present.slice(wanted.length)) old.remove();
+}
+
+/** @param {Node} node @returns {node is Element} */
+const hasId = (node) => node instanceof Element && node.id !== '';
+
+/** An item with an id keeps its element when others come or go, so that it stays open or selected. @param {Element} parent @param {Element[]} wanted */
+function patchList(parent, wanted) {
+  const ids = new Set(wanted.map(({ id }) => id));
+  for (const old of [...parent.childNodes]) if (!hasId(old) || !ids.has(old.id)) old.remove();
+  const present = new Map([...parent.children].map((old) => [old.id, old]));
+  let position = parent.firstChild;
+  for (const next of wanted) {
+    const old = present.get(next.id);
+    if (old) patch(old, next);
+    if (old === position) position = old.nextSibling;
+    else parent.insertBefore(old ?? next, position);
+  }
 }
 
 /** @param {Element} old @param {Element} next */

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows findings: as a list, and the cause of an outage as a banner.
+import { advised, sentence } from './advice.js';
 import { answers, findingsOf, groupOutage, isLoss, verdict } from './cluster.js';
 import { h } from './dom.js';
-import { capital, count } from './format.js';
+import { count } from './format.js';
 import { review } from './review.js';
 import { state } from './state.js';
 import { titleOf } from './titles.js';
@@ -28,13 +29,13 @@ function relatedList(related, said) {
     'details.related',
     {},
     h('summary', {}, `${count(related.length, 'more finding')} of this outage`),
-    related.map(({ id, object, evidence, remedy, note }) =>
+    related.map(({ id, object, evidence, remedy, note, advice }) =>
       h(
         'div',
         {},
         h('p', {}, h('strong', {}, titleOf(id)), ' ', muted(object)),
-        h('p', {}, capital(evidence)),
-        isNew(note) && h('p', {}, muted(capital(note))),
+        h('p', {}, sentence(evidence, advice)),
+        isNew(note) && h('p', {}, muted(sentence(note, advice))),
         isNew(remedy) && commandLine(remedy),
       ),
     ),
@@ -42,7 +43,7 @@ function relatedList(related, said) {
 }
 
 /** @param {Finding} finding */
-export function findingRow({ id, severity, object, evidence, remedy, note, change, link, related = [] }) {
+export function findingRow({ id, severity, object, evidence, remedy, note, advice, change, link, related = [] }) {
   const label =
     severity === 'SEVERITY_ERROR' ? badge('bad', 'Error') : severity === 'SEVERITY_WARN' ? badge('warn', 'Warning') : badge('info', 'Note');
   const lastResort = isLastResort({ id, change });
@@ -55,8 +56,8 @@ export function findingRow({ id, severity, object, evidence, remedy, note, chang
       'div',
       {},
       h('h3', {}, titleOf(id), ' ', muted(object)),
-      h('p', {}, capital(evidence)),
-      note && h('p', {}, lastResort ? h('strong', {}, capital(note)) : muted(capital(note))),
+      h('p', {}, sentence(evidence, advice)),
+      note && h('p', {}, lastResort ? h('strong', {}, sentence(note, advice)) : muted(sentence(note, advice))),
       start && commandLine(start),
       lastResort && h('p.otherwise', {}, muted('Only if the nodes are gone for good:')),
       remedy && commandLine(remedy),
@@ -84,7 +85,7 @@ export function outageBanner(status, page) {
         'div',
         {},
         h('p', {}, h('strong', {}, text)),
-        cause && h('p', {}, `${titleOf(cause.id)} (${cause.object}): ${cause.evidence}`),
+        cause && h('p', {}, `${titleOf(cause.id)} (${cause.object}): ${advised(cause.evidence, cause.advice)}`),
         !recovering &&
           isLastResort(cause) &&
           h('p', {}, 'First start the nodes that are down, which keeps all data that they have stored.'),

@@ -42,6 +42,7 @@ export const ago = (ms) => (ms < 2000 ? 'just now' : `${duration(Math.floor(ms /
 
 /** @param {Numeric} value */
 export function bytes(value) {
+  if (!(Number(value) >= 0)) return 'unknown';
   const power = Math.min(4, Math.floor(Math.log2(Math.max(1, Number(value))) / 10));
   return `${SHORT.format(Number(value) / 1024 ** power)} ${['B', 'KiB', 'MiB', 'GiB', 'TiB'][power]}`;
 }
@@ -71,11 +72,11 @@ export function printable(base64) {
 /** @param {string} text */
 export const toBase64 = (text) => btoa(String.fromCharCode(...new TextEncoder().encode(text)));
 
+/** @param {string} word */
+export const shellWord = (word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+
 /** A command line that is safe to paste into a shell. @param {Numeric[]} args */
-export function clusterctl(...args) {
-  const quoted = args.map(String).map((arg) => (/^[\w@%+=:,./-]+$/.test(arg) ? arg : `'${arg.replaceAll("'", "'\\''")}'`));
-  return ['clusterctl', ...quoted].join(' ');
-}
+export const clusterctl = (...args) => ['clusterctl', ...args.map(String).map(shellWord)].join(' ');
 
 /** Such as `shop (3f9a1c2e)`; empty without an identity. @param {Api.ClusterIdentity | undefined} cluster */
 export function clusterLabel(cluster) {

@@ -14,7 +14,7 @@ import { timeline } from './pages/timeline.js';
 import { topology } from './pages/topology.js';
 import { traffic } from './pages/traffic.js';
 import { workflows } from './pages/workflows.js';
-import { changes, connect, oldestPollMs, redraw, state } from './state.js';
+import { changes, connect, may, oldestPollMs, redraw, state } from './state.js';
 import { badge, commandLine, empty, field, form, muted, notice } from './widgets.js';
 
 const PAGES = Object.entries({
@@ -37,6 +37,15 @@ const app = /** @type {HTMLElement} */ (document.getElementById('app'));
 
 /** @type {{hash: string, title: string, view: ReturnType<PageSetup>, leave: AbortController} | undefined} */
 let page;
+
+/** Whether a caller who has a role without a token has asked to sign in. */
+let signingIn = false;
+
+/** @param {boolean} shown */
+function showSignIn(shown) {
+  signingIn = shown;
+  redraw();
+}
 
 function currentPage() {
   if (page?.hash === location.hash) return page;
@@ -69,6 +78,8 @@ function signIn() {
       field('Token', 'token', { type: 'password', required: true, maxlength: 1000, pattern: '[ -~]+' }),
       h('button.primary', {}, 'Sign in'),
     ),
+    token() && h('button', { onclick: () => useToken('') }, 'Forget this token'),
+    may('viewer') && h('button', { onclick: () => showSignIn(false) }, 'Continue without a token'),
   );
 }
 
@@ -133,6 +144,7 @@ function frame() {
         state.session && h('p', {}, state.session.caller, h('br'), muted(`Role: ${state.session.role}`)),
         h('button', { onclick: toggleTheme }, root.dataset.theme === 'dark' ? 'Light theme' : 'Dark theme'),
         token() && h('button', { onclick: () => useToken('') }, 'Sign out'),
+        state.session && !token() && !may('admin') && h('button', { onclick: () => showSignIn(true) }, 'Sign in'),
       ),
     ),
     h(
@@ -160,7 +172,7 @@ function frame() {
 changes.addEventListener('redraw', () => {
   const signedOut = state.session?.role === 'none';
   if (signedOut) page?.leave.abort();
-  render(app, signedOut ? signIn() : frame());
+  render(app, signedOut || signingIn ? signIn() : frame());
 });
 addEventListener('hashchange', () => {
   document.querySelector('h1')?.focus();

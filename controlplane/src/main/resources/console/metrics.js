@@ -18,6 +18,7 @@ import { badge, card, choice, muted } from './widgets.js';
  * @property {number} [base]
  * @property {number} [max]
  * @property {boolean} [showsStalls]
+ * @property {boolean} [isPartial] whether the present value leaves shards out, so that 0 proves nothing
  */
 
 /** @param {Shard[]} shards */
@@ -40,7 +41,7 @@ function metricsOf(shards) {
     { title: 'Memory', note: `of primaries; ${memoryLimit(shards)}`, of: (sample) => sample.usedMemoryBytes, format: bytes, base: 1024 },
     { title: 'Evictions', note: 'keys per second', of: (sample) => sample.evictionsPerSecond, format: rate },
     { title: 'Hit rate', note: 'of lookups find their key', of: (sample) => sample.hitRate, format: percent, max: 1 },
-    { title: 'Writes at risk', note: atRisk, of: (sample) => sample.unreplicatedBytes, format: bytes, base: 1024 },
+    { title: 'Writes at risk', note: atRisk, isPartial: alone > 0, of: (sample) => sample.unreplicatedBytes, format: bytes, base: 1024 },
   ];
 }
 
@@ -53,8 +54,8 @@ const partOf = (sample, { primary, nodes }, members) =>
   )?.metrics;
 
 /** @param {Metric} metric @param {Api.MetricSample | undefined} sample */
-function figure({ of, format }, sample) {
-  if (!sample) return 'unknown';
+function figure({ of, format, isPartial }, sample) {
+  if (!sample || (isPartial && Number(of(sample)) === 0)) return 'unknown';
   return of(sample) === undefined ? '–' : format(Number(of(sample)));
 }
 

@@ -5,6 +5,8 @@ import { ApiError, call, NoAnswer, stream } from './api.js';
 const ROLES = ['none', 'viewer', 'operator', 'admin'];
 const SAMPLES_MAX = 900;
 const RECONNECT_MS = 2000;
+/** A token's role can change while its stream stays open. */
+const SESSION_MS = 4000;
 /** Polls with at most this pause count as live. No poll waits longer after a call that got no answer. */
 const LIVE_PAUSE_MS = 5000;
 
@@ -155,13 +157,27 @@ export async function connect(connection) {
   }
 }
 
+/** The results of another role may show more or less, so they are read again. */
+async function readSession() {
+  const before = state.session?.role;
+  state.session = await call('ConsoleService/GetSession');
+  if (before && before !== state.session.role) changes.dispatchEvent(new Event('renew'));
+}
+
 /** @param {AbortController} connection */
 async function follow(connection) {
   const signal = whileVisible(connection.signal);
   let updates = 0;
+  let sessionMs = performance.now();
+  const onAlive = () => {
+    if (performance.now() - sessionMs < SESSION_MS) return;
+    sessionMs = performance.now();
+    // After a failure, the next line of the stream asks again, and a lost stream is reported below.
+    void load({}, readSession);
+  };
   try {
-    state.session = await call('ConsoleService/GetSession');
-    if (may('viewer')) await stream('ConsoleService/Watch', {}, signal, (update) => onUpdate(update, updates++ === 0));
+    await readSession();
+    if (may('viewer')) await stream('ConsoleService/Watch', {}, signal, (update) => onUpdate(update, updates++ === 0), onAlive);
     else connection.abort();
   } catch (error) {
     const signedOut = error instanceof ApiError && error.detail.code === 'UNAUTHENTICATED';

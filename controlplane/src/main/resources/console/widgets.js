@@ -1,15 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 // Small parts that several pages use.
-import { nextSteps } from './advice.js';
+import { nextSteps, sentence } from './advice.js';
 import { ApiError, NoAnswer } from './api.js';
 import { address } from './cluster.js';
 import { h } from './dom.js';
-import { ago, capital, clock, whole } from './format.js';
+import { ago, clock, whole } from './format.js';
 import { openPlan } from './review.js';
 import { errorStamps, may, redraw, state } from './state.js';
 
+export { commandLine } from './advice.js';
+
 /** A poll renews its result within this time after a change, so a warning would only flicker. */
 const RENEWAL_MS = 2000;
+
+/** A longer word, such as a client's name, may be broken anywhere, so that it does not widen its table. */
+const LONG_WORD = /\S{29}/;
 
 /** Each tone has a symbol too, so that colour is never the only difference. */
 export const SYMBOLS = { good: '✓', warn: '!', bad: '✕', info: 'i', plain: '' };
@@ -20,8 +25,6 @@ export const badge = (tone, text) => h(`span.badge.${tone}`, {}, SYMBOLS[tone] &
 export const muted = (...content) => h('span.muted', {}, content);
 /** @param {Child} text */
 export const code = (text) => h('code', {}, text);
-/** @param {string} line */
-export const commandLine = (line) => h('code.command', {}, line);
 /** @param {string} text */
 export const empty = (text) => h('p.empty', {}, text);
 /** @param {number} slot */
@@ -113,7 +116,13 @@ export function table(headings, rows) {
         h(
           'tr',
           {},
-          row.map((cell, index) => h(`td${styles[index]}`, { 'data-label': labels[index] }, cell)),
+          row.map((cell, index) =>
+            h(
+              `td${styles[index]}`,
+              { 'data-label': labels[index] },
+              typeof cell === 'string' && LONG_WORD.test(cell) ? h('span.long', {}, cell) : cell,
+            ),
+          ),
         ),
       ),
     ),
@@ -145,14 +154,14 @@ export const age = (stamp) =>
     stamp.conditions !== state.conditions && Date.now() - stamp.localMs > RENEWAL_MS && badge('warn', 'The cluster has changed since'),
   );
 
-/** @param {Error | undefined} error */
-export function failure(error) {
+/** @param {Error | undefined} error @param {boolean} advises false if a button is the next step */
+export function failure(error, advises = true) {
   const stamp = error && errorStamps.get(error);
   // A poll tries again by itself, but what the user has asked for is never repeated unasked.
   if (error instanceof NoAnswer && stamp && stamp.connections !== state.connections)
     return notice('plain', `The connection was interrupted at ${clock(stamp.localMs)}, and is back. Try again.`);
-  const next = error instanceof ApiError && nextSteps(error.detail);
-  return error && notice('bad', h('p', {}, capital(error.message)), next, age(stamp));
+  const detail = error instanceof ApiError ? error.detail : undefined;
+  return error && notice('bad', h('p', {}, sentence(error.message, detail?.advice)), advises && detail && nextSteps(detail), age(stamp));
 }
 
 /** Shows a result with its age, or its error. @template T @param {Loaded<T>} source @param {string} waiting @param {(value: T) => Child} view */

@@ -109,7 +109,7 @@ export function node({ signal, query }) {
         'Events',
         null,
         failure(events.watch.error),
-        own.length === 0 ? empty('No events.') : paged(own, (part) => h('ul.rows.events', {}, part.map(eventRow))),
+        own.length === 0 ? events.none() : paged(own, (part) => h('ul.rows.events', {}, part.map(eventRow))),
       ),
       shard.primary.slotCount > 0 && charts(status, all, shard),
     ];

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The verdict, the findings with their remedies, and the charts.
+import { sentence } from '../advice.js';
 import { call } from '../api.js';
 import { answers, findingsOf, groupOutage, owningShards, verdict } from '../cluster.js';
 import { h } from '../dom.js';
 import { followEvents } from '../events.js';
 import { findingRow } from '../findings.js';
-import { capital, count, rate, words } from '../format.js';
+import { count, rate, words } from '../format.js';
 import { metrics } from '../metrics.js';
 import { poll, state } from '../state.js';
 import { card, notice, pager, SYMBOLS } from '../widgets.js';
@@ -53,7 +54,7 @@ export function overview({ signal }) {
       h(
         'div.stack',
         {},
-        status.upkeep && notice('info', capital(status.upkeep)),
+        status.upkeep && notice('info', sentence(status.upkeep, status.advice)),
         load.error && state.link === 'live' && notice('warn', `The load of the shards is unknown: ${load.error.message}`),
         events.watch.error && state.link === 'live' && notice('warn', `The charts lack events: ${events.watch.error.message}`),
         status.running.map((workflow) =>

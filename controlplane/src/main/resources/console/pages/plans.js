@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Proposes plans, shows their effect, and starts them after approval.
+import { sentence } from '../advice.js';
 import { call } from '../api.js';
 import { rebalance, recover, spreadReplicas } from '../changes.js';
 import { confirmChange } from '../confirm.js';
@@ -30,7 +31,7 @@ function approve(change, plan) {
     title: `${change.title}?`,
     text: `This starts ${count(plan.steps.length, 'step')}. It is refused if ${basis} changed since the plan was made.`,
     verb: 'Start',
-    warnings: plan.warnings,
+    warnings: plan.warnings.map((warning) => sentence(warning, plan.advice)),
     consent: recovers ? 'The nodes that are down are gone for good. They can never rejoin with their data.' : undefined,
     fields: () => [
       field('Reason (optional)', 'reason'),
@@ -139,7 +140,7 @@ export function plans() {
             proposed,
             change.args.includes('--by') ? 'Making the plan. A plan by load measures for five seconds…' : 'Making the plan…',
             (made) => [
-              made.warnings.map((warning) => notice('warn', capital(warning))),
+              made.warnings.map((warning) => notice('warn', sentence(warning, made.advice))),
               made.steps.length === 0 && empty('There is nothing to change.'),
               made.slotsToMove > 0 &&
                 facts([

@@ -34,7 +34,7 @@ const FRESH_MS = 10_000;
 
 /** @param {Api.ConfigurationItem} item @param {Api.ItemVariant} variant */
 function variantLine(item, { value, addresses }) {
-  const choosable = item.drifts && item.stored === undefined && item.kind === 'ITEM_KIND_SETTING' && value !== undefined;
+  const choosable = item.drifts && !item.heldBy && item.stored === undefined && item.kind === 'ITEM_KIND_SETTING' && value !== undefined;
   return h(
     'p',
     {},
@@ -49,6 +49,7 @@ function variantLine(item, { value, addresses }) {
 /** @param {Api.ConfigurationItem} item @param {boolean} certain whether all nodes were compared a moment ago */
 function driftBadge(item, certain) {
   if (item.drifts) return badge('warn', 'Drift');
+  if (item.heldBy) return h('a', { href: '#/workflows' }, badge('info', `Set by ${item.heldBy}`));
   if (item.variants.length === 0) return badge('plain', 'Unknown');
   return certain ? badge('good', 'No drift') : badge('plain', 'No drift seen');
 }

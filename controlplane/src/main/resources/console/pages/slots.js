@@ -61,6 +61,8 @@ export function slots({ signal, query }) {
   let searched = '';
   let mode = 'owner';
   let chosen = /^\d+$/.test(query.get('slot') ?? '') ? Math.min(SLOT_COUNT - 1, Number(query.get('slot'))) : undefined;
+  /** @type {number | undefined} */
+  let suggested;
   /** @param {number} slot */
   const select = (slot) => {
     chosen = slot;
@@ -80,7 +82,9 @@ export function slots({ signal, query }) {
     const [values, format] = mode === 'memory' ? [memory, bytes] : [commands, (/** @type {number} */ value) => `${whole(value)}/s`];
     const ranked = [...values].filter(([, value]) => value > 0).sort((a, b) => b[1] - a[1]);
     const peak = ranked[0]?.[1] ?? 0;
-    const selected = chosen ?? ranked[0]?.[0] ?? 0;
+    // The page opens with the hottest slot, and stays there, because the form acts on it.
+    suggested ??= ranked[0]?.[0];
+    const selected = chosen ?? suggested ?? 0;
     const owner = primaries[owners[selected] ?? -1];
     const working = primaries.map(isOnline);
     /** @param {number} index */
@@ -92,7 +96,10 @@ export function slots({ signal, query }) {
         ? ownerColour(owners[slot] ?? -1)
         : `heat${Math.ceil(HEAT_STEPS * Math.sqrt((values.get(slot) ?? 0) / (peak || 1)))}`;
     };
-    const measured = recent.value && owner && isOnline(owner);
+    const isMeasured = (/** @type {Api.Node} */ node) =>
+      !recent.error && isOnline(node) && recent.value?.shards.some((shard) => shard.primaryAddress === address(node) && !shard.problem);
+    const measured = owner && isMeasured(owner);
+    const isComplete = primaries.every((node) => node.slotCount === 0 || isMeasured(node));
     const targets = primaries.filter((node) => node !== owner && isOnline(node));
     const problem = recent.value?.shards.find((shard) => shard.problem)?.problem;
     const legend = h(
@@ -105,7 +112,7 @@ export function slots({ signal, query }) {
           {},
           Array.from({ length: HEAT_STEPS + 1 }, (_, step) => swatch(`heat${step}`)),
         ),
-        format(peak),
+        peak > 0 || isComplete ? format(peak) : 'unknown',
       ],
       swatch('unserved'),
       'No working owner',
@@ -157,8 +164,9 @@ export function slots({ signal, query }) {
               'Move to',
               h(
                 'select',
-                { name: 'target', required: true },
-                targets.map((node) => h('option', {}, address(node))),
+                { name: 'target', required: true, onfocus: () => select(selected), onchange: () => select(selected) },
+                h('option', { id: 'no-target', value: '' }, 'Choose…'),
+                targets.map((node) => h('option', { id: `target-${node.id}` }, address(node))),
               ),
             ),
             action('Move…', 'operator', undefined),
@@ -176,7 +184,7 @@ export function slots({ signal, query }) {
           mode === 'memory' ? 'Largest slots' : 'Hottest slots',
           null,
           ranked.length === 0
-            ? empty(recent.value ? 'None.' : 'Measuring…')
+            ? empty(isComplete ? 'None.' : recent.value || recent.error ? 'Unknown.' : 'Measuring…')
             : table(
                 ['Slot', mode === 'memory' ? '#Memory' : '#Commands'],
                 ranked.slice(0, 3).map(([slot, value]) => [h('button.link', { onclick: () => select(slot) }, slot), format(value)]),

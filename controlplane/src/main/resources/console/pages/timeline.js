@@ -3,11 +3,11 @@
 import { h } from '../dom.js';
 import { eventRow, followEvents } from '../events.js';
 import { unavailableStalls } from '../stalls.js';
-import { card, choice, commandLine, empty, failure, pager } from '../widgets.js';
+import { card, choice, commandLine, failure, pager } from '../widgets.js';
 
 /** @type {PageSetup} */
 export function timeline({ signal, query }) {
-  const { watch, newestFirst } = followEvents(signal);
+  const { watch, newestFirst, none } = followEvents(signal);
   const paged = pager(40);
   let kinds = query.has('losses') ? 'DATA_LOST|LOSS_' : '';
   return (status) => {
@@ -35,7 +35,7 @@ export function timeline({ signal, query }) {
       ),
       failure(watch.error),
       new RegExp(kinds).test('STALL') && unavailableStalls(status.nodes),
-      shown.length === 0 ? empty('No events.') : paged(shown, (part) => h('ul.rows.events', {}, part.map(eventRow))),
+      shown.length === 0 ? none() : paged(shown, (part) => h('ul.rows.events', {}, part.map(eventRow))),
     );
   };
 }

@@ -200,19 +200,24 @@ const keySums = ({ prefixes, otherKeys, databases }) => [
   muted('An indented prefix is a part of the one above it. The sizes of large collections are estimated from a sample.'),
 ];
 
+/** A scan is expensive, so its result stays when the user leaves the page. @type {{result?: Api.BigKeys, ms: number, complete: boolean}} */
+const lastScan = { ms: 0, complete: false };
+
 /** @param {AbortSignal} signal */
 function bigKeys(signal) {
   /** @type {Loaded<void>} */
   const outcome = {};
-  /** @type {Api.BigKeys | undefined} */
-  let latest;
   let scanning = false;
-  let scannedMs = 0;
+  /** @param {Api.BigKeys} result */
+  const keep = (result) => {
+    Object.assign(lastScan, { result, ms: Date.now() });
+    redraw();
+  };
   const scan = async () => {
-    [scanning, latest] = [true, undefined];
-    await load(outcome, () =>
-      stream('LoadService/FindBigKeys', {}, signal, (message) => [(latest = message), (scannedMs = Date.now()), redraw()]),
-    );
+    scanning = true;
+    Object.assign(lastScan, { result: undefined, complete: false });
+    await load(outcome, () => stream('LoadService/FindBigKeys', {}, signal, keep));
+    lastScan.complete = !outcome.error;
     scanning = false;
   };
   const ask = () =>
@@ -223,14 +228,17 @@ function bigKeys(signal) {
       run: async () => void scan(),
       text: 'The scan reads the size of every key on every primary, which adds load. It stops when you leave this page.',
     });
-  return () =>
-    card(
+  return () => {
+    const { result: latest, ms, complete } = lastScan;
+    return card(
       'Big keys',
       !scanning && action('Scan…', 'operator', ask),
       failure(outcome.error),
       scanning && bar(Number(latest?.keysScanned ?? 0), Number(latest?.keysTotal ?? 1), 'Keys scanned'),
       latest
-        ? muted(`${whole(latest.keysScanned)} of ${count(latest.keysTotal, 'key')} scanned${scanning ? '' : `, ${date(scannedMs)}`}`)
+        ? muted(
+            `${whole(latest.keysScanned)} of ${count(latest.keysTotal, 'key')} scanned${scanning ? '' : `, ${complete ? '' : 'stopped on '}${date(ms)}`}`,
+          )
         : !scanning && empty('A scan sums the keys by prefix and by database, and lists the 20 largest.'),
       latest && latest.databases.length > 0 && keySums(latest),
       latest &&
@@ -240,6 +248,7 @@ function bigKeys(signal) {
           latest.keys.map((key) => [code(printable(key.key)), key.type, slotLink(key.slot), key.primaryAddress, bytes(key.memoryBytes)]),
         ),
     );
+  };
 }
 
 /** @type {PageSetup} */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The progress of changes, with pause, throttle, cancel, retry and undo.
-import { nextSteps } from '../advice.js';
+import { nextSteps, sentence } from '../advice.js';
 import { call } from '../api.js';
 import { undo } from '../changes.js';
 import { confirmChange } from '../confirm.js';
@@ -28,9 +28,13 @@ function stateBadge(workflow) {
   return badge(/** @type {Record<string, Tone>} */ ({ Succeeded: 'good', Failed: 'bad', Running: 'info' })[name] ?? 'warn', name);
 }
 
+/** @param {Api.Workflow} workflow */
+const roleOf = (workflow) => /** @type {Role} */ (workflow.role);
+
 /** @param {keyof typeof EFFECTS} verb @param {Api.Workflow} workflow */
-const steer = (verb, { id }) =>
-  action(`${verb}…`, 'operator', () =>
+function steer(verb, workflow) {
+  const { id } = workflow;
+  return action(`${verb}…`, roleOf(workflow), () =>
     confirmChange({
       title: `${verb} ${id}?`,
       text: EFFECTS[verb],
@@ -39,10 +43,12 @@ const steer = (verb, { id }) =>
       run: () => call(`WorkflowService/${verb}`, { id }),
     }),
   );
+}
 
 /** @param {Api.Workflow} workflow */
-const throttle = ({ id, slotsPerSecondMax }) =>
-  action('Throttle…', 'operator', () =>
+function throttle(workflow) {
+  const { id, slotsPerSecondMax } = workflow;
+  return action('Throttle…', roleOf(workflow), () =>
     confirmChange({
       title: `Throttle ${id}?`,
       text: 'The limit applies at once. 0 removes it.',
@@ -52,6 +58,7 @@ const throttle = ({ id, slotsPerSecondMax }) =>
       run: (value) => call('WorkflowService/Limit', { id, slotsPerSecondMax: Number(value('limit')) }),
     }),
   );
+}
 
 /** @param {Api.Workflow} workflow */
 function activeCard(workflow) {
@@ -106,7 +113,11 @@ const endedRow = (workflow, undoing) => [
     !!workflow.progress?.slotsTotal && h('p', {}, muted(moved(workflow.progress))),
     undoing && h('p', {}, muted(`${stateOf(undoing) === 'Succeeded' ? 'Undone' : 'Partly undone'} by ${undoing.id}`)),
     stateOf(workflow) === 'Succeeded' && losses(workflow),
-    workflow.error && [h('p', {}, capital(workflow.error.text)), nextSteps(workflow.error)],
+    workflow.error && [
+      h('p', {}, sentence(workflow.error.text, workflow.error.advice)),
+      !workflow.supersededBy && nextSteps(workflow.error),
+    ],
+    workflow.supersededBy && !undoing && h('p', {}, muted(`It cannot be retried, because ${workflow.supersededBy} was started after it.`)),
   ],
   stateBadge(workflow),
   workflow.caller,
@@ -115,7 +126,7 @@ const endedRow = (workflow, undoing) => [
   h(
     'div.actions',
     {},
-    stateOf(workflow) !== 'Succeeded' && workflow.error?.code !== 'STALE_PLAN' && !undoing && steer('Retry', workflow),
+    stateOf(workflow) !== 'Succeeded' && workflow.error?.code !== 'STALE_PLAN' && !workflow.supersededBy && steer('Retry', workflow),
     // The plan finds out on the nodes what has moved. The journal of an earlier release may count no slot although some did.
     !!workflow.progress?.slotsTotal && planButton('Undo…', undo(workflow.id)),
   ),

@@ -197,6 +197,6 @@ public record ConfigurationPreconditions(
                 : new Refused(
                         Refused.Code.INVALID,
                         "refused by " + e.text().replaceFirst(": ERR ", ": "),
-                        "correct it and run the command again");
+                        "correct it and try again");
     }
 }
