@@ -74,7 +74,7 @@ final class DurabilityCommand implements Callable<Integer> {
             names = "--min-copies",
             paramLabel = "N",
             description =
-                    "Refuse writes while fewer nodes of a shard are in sync. Default: unchanged, or 1 in an async cluster.")
+                    "Refuse writes while fewer nodes of a shard are in sync. Default: unchanged, or 1 in an async cluster; a lowered default returns to 2 if it can.")
     @Nullable Integer copiesMin;
 
     @Option(

@@ -28,6 +28,7 @@ final class DurabilityChecks {
                     Check.IN_SYNC_SET_INCOMPLETE,
                     Check.MIXED_DURABILITY,
                     Check.MIXED_STRENGTHS,
+                    Check.MIN_COPIES_LOWERED,
                     Check.DIRECTIVES_NOT_STORED);
 
     private DurabilityChecks() {}

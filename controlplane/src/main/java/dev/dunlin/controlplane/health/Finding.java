@@ -110,6 +110,8 @@ public record Finding(Check check, Severity severity, String object, Advice seen
         REHEARSAL_OLD,
         CHECK_FAILED,
         ACL_DENIALS,
+        ASYNC_NOT_CHOSEN,
+        MIN_COPIES_LOWERED,
         REHEARSAL_PASSED;
 
         private int rank() {

@@ -71,6 +71,7 @@ public final class Checklist {
                             Check.NO_AUTOMATIC_FAILOVER,
                             Check.FAILOVER_AT_RISK,
                             Check.MASTERAUTH_MISSING,
+                            Check.MIN_COPIES_LOWERED,
                             Check.SHARD_WITHOUT_REPLICA),
                     row(
                             "placement",

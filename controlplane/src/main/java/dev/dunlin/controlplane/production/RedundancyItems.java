@@ -5,6 +5,7 @@ import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.config.Declaration;
+import dev.dunlin.controlplane.health.DefaultChecks;
 import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.health.PlaceChecks;
 import dev.dunlin.controlplane.health.PlaceChecks.Loss;
@@ -95,7 +96,7 @@ final class RedundancyItems {
             check.fail(
                     "ASYNC_NOT_CHOSEN",
                     "cluster",
-                    evidence + ", and nobody has chosen async mode",
+                    DefaultChecks.ASYNC_NOT_CHOSEN,
                     suitsAsync(check)
                             ? confirm.noting("this confirms the mode")
                             : lossless.noting(

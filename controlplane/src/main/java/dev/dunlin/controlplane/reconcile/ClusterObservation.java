@@ -19,6 +19,7 @@ import java.util.Optional;
 /// @param directives where the nodes have `appendonly`, `appendfsync` and `cluster-voters` from
 /// @param outage what keeps the cluster from healing by itself
 /// @param upgradeRefusal why this release must leave the cluster alone; empty if it need not
+/// @param copiesOverdue whether a default `min-copies` is still lowered, although every shard has two replicas in sync
 record ClusterObservation(
         Topology members,
         Map<HostPort, NodeObservation> nodes,
@@ -28,7 +29,8 @@ record ClusterObservation(
         List<ShardDurability> durability,
         DirectiveRules.Facts directives,
         RecoveryRules.Outage outage,
-        Optional<String> upgradeRefusal) {
+        Optional<String> upgradeRefusal,
+        boolean copiesOverdue) {
     /// Copies the map and the list.
     ClusterObservation {
         nodes = Map.copyOf(nodes);

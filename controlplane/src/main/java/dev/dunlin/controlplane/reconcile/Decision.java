@@ -196,6 +196,14 @@ public sealed interface Decision {
         }
     }
 
+    /// Takes a default `min-copies` that a plan has lowered back to 2.
+    record RaiseCopies() implements Decision {
+        @Override
+        public String text() {
+            return "return min-copies to its default of 2";
+        }
+    }
+
     /// Makes (true) or withdraws (false) declarations in the stored configuration.
     record Declare(Map<Declaration, Boolean> declarations) implements Decision {
         @Override

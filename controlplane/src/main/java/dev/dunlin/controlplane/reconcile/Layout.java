@@ -60,10 +60,11 @@ public record Layout(List<List<HostPort>> shards, @Nullable Durability durabilit
         return new Layout(shards, wanted);
     }
 
-    /// {@return whether a `min-copies` that nobody has chosen is too high for these shards}
-    boolean lowersDefaultCopies() {
-        return Durability.defaultCopies(shards.getFirst().size()) == 1
-                && (durability == null || !durability.hasChosenCopies());
+    /// {@return the `min-copies` that suits these shards; 0 if one has been chosen}
+    int defaultCopies() {
+        return durability != null && durability.hasChosenCopies()
+                ? 0
+                : Durability.defaultCopies(shards.getFirst().size());
     }
 
     /// {@return every place, shard by shard}

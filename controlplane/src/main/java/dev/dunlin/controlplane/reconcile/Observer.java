@@ -19,6 +19,7 @@ import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.nodeclient.Survivors;
 import dev.dunlin.controlplane.nodeclient.Voting;
 import dev.dunlin.controlplane.workflow.known.KnownNodes;
+import dev.dunlin.controlplane.workflow.plan.DefaultCopies;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
@@ -55,6 +56,7 @@ final class Observer {
         RecoveryRules.Outage outage = RecoveryRules.Outage.NONE;
         Map<NodeId, NodeObservation.Member> answering = Map.of();
         Optional<String> upgradeRefusal = Optional.empty();
+        boolean copiesOverdue = false;
         try {
             ClusterSnapshot snapshot = known.snapshot();
             members = members(snapshot);
@@ -74,6 +76,7 @@ final class Observer {
             answering = answering(snapshot);
             outage = RecoveryRules.Outage.of(new Survivors(snapshot));
             upgradeRefusal = snapshot.upgradeRefusal();
+            copiesOverdue = DefaultCopies.of(snapshot).isOverdue();
         } catch (NodeException _) {
             // No node answers, so every address is unreachable too, and carries the reason.
         }
@@ -98,7 +101,8 @@ final class Observer {
                 durability,
                 directives,
                 outage,
-                upgradeRefusal);
+                upgradeRefusal,
+                copiesOverdue);
     }
 
     /// {@return whether the cluster cannot serve all slots without an operator or the nodes that are down}

@@ -90,7 +90,7 @@ public final class Reconciler implements AutoCloseable {
         this.client = client;
         this.observer = new Observer(client, known, threads);
         // A shard that is short of replicas only waits for them, unless the layout has fewer.
-        this.changes = layout.lowersDefaultCopies() ? changes : changes.keepingCopies();
+        this.changes = changes.withLayout(layout.defaultCopies() == 1);
         this.runner = runner;
         this.platform = platform;
         this.pacer = pacer;
@@ -409,6 +409,7 @@ public final class Reconciler implements AutoCloseable {
                     wanted.lossless()
                             ? changes.losslessWhereComplete(wanted.copiesMin())
                             : changes.async();
+            case Decision.RaiseCopies _ -> changes.raiseCopies();
             case Decision.Rebalance(Map<NodeId, Double> weights, String _) -> {
                 var byName = new HashMap<String, Double>();
                 weights.forEach((id, weight) -> byName.put(id.value(), weight));

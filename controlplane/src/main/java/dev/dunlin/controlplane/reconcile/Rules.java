@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Decides on the one change that brings a cluster nearer to its [Layout].
 ///
 /// The most urgent change comes first. The order is: reset nodes that were declared lost, add missing replicas, migrate slots, remove
-/// unwanted nodes, restart outdated nodes, switch lossless mode on, store its directives. Data is never given up while a place that may hold it
+/// unwanted nodes, restart outdated nodes, switch lossless mode on, raise a default `min-copies`, store its directives. Data is never given up while a place that may hold it
 /// does not answer.
 final class Rules {
     private final Layout layout;
@@ -76,6 +76,7 @@ final class Rules {
                         rules.durability::whileANodeIsAway,
                         rules::restarts,
                         rules.durability::toWanted,
+                        rules::defaultCopies,
                         () -> DirectiveRules.decide(layout.durability(), observation.directives()));
         for (Step step : steps) {
             Decision decision = step.decide();
@@ -355,6 +356,13 @@ final class Rules {
             }
         }
         return primary == null ? null : restartOfPrimary(primary);
+    }
+
+    /// The plans that add replicas do not wait for their data, so none of them can do this.
+    private @Nullable Decision defaultCopies() {
+        return layout.defaultCopies() > 1 && observation.copiesOverdue()
+                ? new Decision.RaiseCopies()
+                : null;
     }
 
     private Decision restartOfPrimary(HostPort primary) {

@@ -30,6 +30,7 @@ import dev.dunlin.controlplane.workflow.plan.BusSecretPlans;
 import dev.dunlin.controlplane.workflow.plan.ConfigurationPlans;
 import dev.dunlin.controlplane.workflow.plan.DefaultCopies;
 import dev.dunlin.controlplane.workflow.plan.Failover;
+import dev.dunlin.controlplane.workflow.plan.FewerCopies;
 import dev.dunlin.controlplane.workflow.plan.FillPlace;
 import dev.dunlin.controlplane.workflow.plan.LoginPlans;
 import dev.dunlin.controlplane.workflow.plan.LosslessPlans;
@@ -83,10 +84,11 @@ public final class Changes {
     private final PlanCache plans;
     private final WorkflowRunner runner;
     private final boolean lowersCopies;
+    private final boolean raisesCopies;
     private final Disagreements disagreements = new Disagreements();
 
     public Changes(NodeClient client, KnownNodes known, PlanCache plans, WorkflowRunner runner) {
-        this(client, known, plans, runner, true);
+        this(client, known, plans, runner, true, true);
     }
 
     private Changes(
@@ -94,17 +96,25 @@ public final class Changes {
             KnownNodes known,
             PlanCache plans,
             WorkflowRunner runner,
-            boolean lowersCopies) {
+            boolean lowersCopies,
+            boolean raisesCopies) {
         this.client = client;
         this.known = known;
         this.plans = plans;
         this.runner = runner;
         this.lowersCopies = lowersCopies;
+        this.raisesCopies = raisesCopies;
     }
 
-    /// {@return the same for a caller that knows of nodes to come} Its plans never lower `min-copies`.
-    public Changes keepingCopies() {
-        return new Changes(client, known, plans, runner, false);
+    /// {@return the same for a caller that knows which nodes are to come and go} Only [#raiseCopies] raises a default `min-copies` then.
+    ///
+    /// @param lowers whether its plans may lower one
+    public Changes withLayout(boolean lowers) {
+        return new Changes(client, known, plans, runner, lowers, false);
+    }
+
+    private Plan raisingCopies(Plan plan, ClusterSnapshot snapshot) {
+        return raisesCopies ? DefaultCopies.of(snapshot).raiseIn(plan) : plan;
     }
 
     private DefaultCopies defaultCopies(ClusterSnapshot snapshot) {
@@ -432,7 +442,7 @@ public final class Changes {
 
     /// Plans to make every shard lossless.
     ///
-    /// @param copiesMin the new `min-copies`; 0 keeps the present one, which is 1 in an async cluster
+    /// @param copiesMin the new `min-copies`; 0 keeps the present one, which is 1 in an async cluster, unless a default is due to return
     public Plan lossless(int copiesMin, Strength strength) throws Refused {
         if (copiesMin < 0 || copiesMin > Durability.COPIES_MAX) {
             throw new Refused(
@@ -441,8 +451,14 @@ public final class Changes {
                     clusterctl("durability --help"));
         }
         var snapshot = settled();
+        Plan plan = SwitchDurability.toLossless(snapshot, copiesMin, strength);
         return withDirectives(
-                SwitchDurability.toLossless(snapshot, copiesMin, strength), snapshot, copiesMin);
+                copiesMin == 0 ? raisingCopies(plan, snapshot) : plan, snapshot, copiesMin);
+    }
+
+    /// Plans to take a default `min-copies` back to 2, if every shard has two replicas in sync.
+    public Plan raiseCopies() throws Refused {
+        return keep(DefaultCopies.of(settled()).raising());
     }
 
     /// Plans to make those shards lossless whose nodes all answer, with the directives that the nodes have.
@@ -583,7 +599,9 @@ public final class Changes {
         Plan plan = new RoleChanges(known, snapshot).in(draft);
         plan = copies.lowerIn(LosslessPlans.moving(plan, snapshot, copies));
         plan =
-                plan.withWarnings(drainedWarnings(plan, snapshot))
+                raisingCopies(plan, snapshot)
+                        .withWarnings(new FewerCopies(snapshot).warnings(plan))
+                        .withWarnings(drainedWarnings(plan, snapshot))
                         .withWarnings(OneShardPlans.warnings(plan, snapshot));
         var warnings = new ArrayList<>(VoterPlans.warnings(plan, snapshot, joining));
         try {

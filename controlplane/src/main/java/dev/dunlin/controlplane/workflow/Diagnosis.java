@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
+import dev.dunlin.controlplane.health.DefaultChecks;
 import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.health.Findings;
 import dev.dunlin.controlplane.health.HealthChecks;
@@ -31,6 +32,9 @@ public record Diagnosis(
         findings.collect("configuration", () -> configuration(changes, snapshot));
         findings.collect("machines and zones", () -> PlaceChecks.notes(snapshot));
         findings.collect("backups and rehearsals", () -> ProtectionChecks.notes(snapshot));
+        if (!observed.moving()) {
+            findings.collect("default durability", () -> DefaultChecks.run(snapshot));
+        }
         return new Diagnosis(snapshot, inventory, findings);
     }
 

@@ -72,7 +72,7 @@ class FindingsPageTest {
             `check --production` groups its findings into [items](../operate/production.md#what-the-command-checks). A warning fails its item, unless you accept the risk and name
             the item in `--skip`. Errors and warnings of the table above fail the item that they belong to, or else the item `health`.
 
-            The checklist is also stricter about some of those findings. `NO_BACKUP`, `NO_REHEARSAL` and `REHEARSAL_OLD` become warnings, and so does
+            The checklist is also stricter about some of those findings. `ASYNC_NOT_CHOSEN`, `NO_BACKUP`, `NO_REHEARSAL` and `REHEARSAL_OLD` become warnings, and so does
             `SINGLE_POINT_OF_FAILURE` for every machine, or one of several zones, whose loss could stop the cluster.
 
             | Finding | Item | Severity | Meaning | What to do |
@@ -401,6 +401,12 @@ class FindingsPageTest {
             case ACL_DENIALS -> row("WARN",
                     "The rules of a user have denied its commands at least 5 times. The finding ends 10 minutes after the last denial, or when the rules change. It needs `+acl\\|users`, and ignores what monitoring merely tries, such as CONFIG GET.",
                     "Run `call ACL LOG` to see the clients and keys. Correct the application, or [allow what it needs](../operate/security.md#users).");
+            case ASYNC_NOT_CHOSEN -> row("INFO",
+                    "The cluster could be lossless, but is async without anybody's choice, for example because it was moved from Redis node by node.",
+                    "Run `durability lossless`, or `durability async` to confirm the mode; see [the comparison](../concepts/durability.md).");
+            case MIN_COPIES_LOWERED -> row("WARN",
+                    "A plan has lowered the default of [`min-copies`](../applications/lossless.md#too-few-copies) to 1, and every shard has two replicas in sync again.",
+                    "Run `durability lossless`, which returns it to 2. To keep 1, add `--min-copies 1`.");
             case WRITES_PAUSED -> row("WARN",
                     "CLIENT PAUSE holds the writes of a primary for more than 10 further seconds.",
                     "Run `call CLIENT UNPAUSE`, unless the pause is still needed.");

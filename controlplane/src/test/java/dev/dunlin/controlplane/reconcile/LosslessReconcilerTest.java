@@ -98,7 +98,7 @@ class LosslessReconcilerTest {
     }
 
     @Test
-    void givenNoWantedDurability_whenFormedGrownAndShrunk_thenTheDefaultsAreAppliedOnce()
+    void givenNoWantedDurability_whenFormedGrownAndShrunk_thenMinCopiesFollowsTheReplicas()
             throws Exception {
         replicas = 2;
         appendfsync = null;
@@ -117,7 +117,23 @@ class LosslessReconcilerTest {
         replicas = 2;
         List.of(7002, 7012, 7022, 7032).forEach(port -> cluster.loseVolume(node(port)));
         assertThat(keep(4, null)).isEqualTo(CONVERGED);
-        assertThat(node(7000).record().copiesMin).isOne();
+        assertThat(cluster.nodes.values()).allMatch(node -> node.record().copiesMin == 2);
+    }
+
+    @Test
+    void givenALoweredDefault_whenTheLayoutChoosesOne_thenNewReplicasDoNotRaiseIt()
+            throws Exception {
+        replicas = 2;
+        keep(3, null);
+        replicas = 1;
+        keep(3, null);
+
+        replicas = 2;
+        List.of(7002, 7012, 7022).forEach(port -> cluster.loseVolume(node(port)));
+        assertThat(keep(3, LOSSLESS)).isEqualTo(CONVERGED);
+        assertThat(keep(3, null)).isEqualTo(CONVERGED);
+
+        assertThat(cluster.nodes.values()).allMatch(node -> node.record().copiesMin == 1);
     }
 
     @Test

@@ -44,7 +44,8 @@ class VoterRulesTest {
                                 machines,
                                 null),
                         RecoveryRules.Outage.NONE,
-                        Optional.empty());
+                        Optional.empty(),
+                        false);
 
         assertThat(VoterRules.decide(layout, observation) != null).isEqualTo(allVote);
     }

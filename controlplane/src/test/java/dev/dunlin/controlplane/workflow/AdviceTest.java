@@ -92,7 +92,7 @@ class AdviceTest {
             assertThat(harness.changes.removeNode("127.0.0.1:7004").warnings())
                     .singleElement()
                     .asString()
-                    .contains("shard of 127.0.0.1:7001 has no other replica");
+                    .contains("1 copy instead of 2, in the shard of 127.0.0.1:7001: no replica");
         }
     }
 

@@ -1,14 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import static dev.dunlin.base.advice.Advice.clusterctl;
+
+import dev.dunlin.base.advice.Advice;
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.config.Declaration;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.topology.Durability;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
-/// Takes a `min-copies` of 2 that nobody has chosen back to 1, when a plan leaves a shard fewer than two replicas (ADR 129). The shard
-/// would otherwise refuse writes whenever one of its nodes is down.
+/// Lets a `min-copies` that nobody has chosen follow the size of the shards (ADR 129). It goes from 2 to 1 before a plan leaves a shard
+/// fewer than two replicas, because that shard would refuse writes whenever one of its nodes is down. It returns to 2 after a plan that
+/// leaves every shard two replicas in sync.
 ///
 /// Pure.
 ///
@@ -16,6 +24,10 @@ import java.util.List;
 public record DefaultCopies(ClusterSnapshot snapshot, boolean applies) {
     private static final int RAISED = 2;
     private static final Durability LOWERED = new Durability(true, 1);
+
+    public static DefaultCopies of(ClusterSnapshot snapshot) {
+        return new DefaultCopies(snapshot, snapshot.declares(Declaration.DEFAULT_COPIES));
+    }
 
     /// {@return the `min-copies` of this shard after a plan that leaves a shard with this many nodes}
     int after(ShardDurability shard, int nodes) {
@@ -58,5 +70,96 @@ public record DefaultCopies(ClusterSnapshot snapshot, boolean applies) {
         return ShardSize.after(plan, snapshot.topology()).stream()
                 .anyMatch(shard ->
                         shard.isNewOrSmaller() && Durability.defaultCopies(shard.nodes()) < RAISED);
+    }
+
+    /// {@return a plan that only takes `min-copies` back to 2} It has no steps unless that is due.
+    public Plan raising() {
+        return raiseIn(
+                Plan.of(
+                        Plan.Kind.SET_DURABILITY,
+                        snapshot.topology().fingerprint(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        0));
+    }
+
+    /// {@return whether `min-copies` is still lowered, although every shard has two replicas in sync}
+    public boolean isOverdue() {
+        return applies && !raising().steps().isEmpty();
+    }
+
+    /// {@return the plan, which ends with taking `min-copies` back to 2 if every shard has two replicas in sync by then}
+    public Plan raiseIn(Plan plan) {
+        if (!applies) {
+            return plan;
+        }
+        var waits = new ArrayList<Step>();
+        var raises = new ArrayList<Step>();
+        for (ShardSize shard : ShardSize.allAfter(plan, snapshot.topology())) {
+            int copies = copiesAfter(plan, shard);
+            if (shard.hasSlots()
+                    && (copies == 0
+                            || Durability.defaultCopies(inSyncAfter(plan, shard)) < RAISED)) {
+                return plan;
+            }
+            if (copies == LOWERED.copiesMin()) {
+                var ref = new ShardRef(shard.primary(), shard.members());
+                String name = shard.name(plan, snapshot.topology());
+                if (shard.hasSlots()) {
+                    waits.add(new Step.AwaitInSync(ref, name));
+                }
+                raises.add(new Step.SetDurability(ref, name, new Durability(true, RAISED)));
+            }
+        }
+        // A shard without slots follows the others, but is no reason for a change.
+        if (waits.isEmpty()) {
+            return plan;
+        }
+        return plan.withSteps(Stream.of(plan.steps(), waits, raises).flatMap(List::stream).toList())
+                .withWarnings(
+                        List.of(
+                                Advice.of(
+                                        "min-copies returns from 1 to its default of 2, so a primary without a replica in sync will refuse writes; to keep 1, choose it: ",
+                                        clusterctl("durability lossless --min-copies 1"))));
+    }
+
+    /// {@return the shard's `min-copies` after the plan; 0 if it is async or stopped}
+    private int copiesAfter(Plan plan, ShardSize shard) {
+        return plan.stepsOf(Step.SetDurability.class).reversed().stream()
+                .filter(set -> set.shard().primary().equals(shard.primary()))
+                .map(set -> set.durability().lossless() ? set.durability().copiesMin() : 0)
+                .findFirst()
+                .or(() ->
+                        now(shard)
+                                .filter(now -> now.isLossless() && !now.isStopped())
+                                .map(now -> now.newest().copiesMin()))
+                .orElse(0);
+    }
+
+    /// A node counts if it is in sync now, or if it is up and the plan waits for it.
+    private int inSyncAfter(Plan plan, ShardSize shard) {
+        List<ClusterNode> inSync = now(shard).map(ShardDurability::inSync).orElse(List.of());
+        boolean waits =
+                plan.stepsOf(Step.AwaitInSync.class).stream()
+                        .anyMatch(await -> await.shard().primary().equals(shard.primary()));
+        return (int)
+                shard.members().stream()
+                        .filter(id ->
+                                snapshot.topology()
+                                        .node(id)
+                                        .map(node ->
+                                                inSync.contains(node)
+                                                        || (waits
+                                                                && snapshot.answerOf(node)
+                                                                        .isPresent()))
+                                        .orElse(waits))
+                        .count();
+    }
+
+    private Optional<ShardDurability> now(ShardSize shard) {
+        return snapshot.topology()
+                .node(shard.primary())
+                .map(primary -> ShardDurability.of(snapshot, primary));
     }
 }

@@ -41,7 +41,8 @@ public record DurabilityChoice(
         Optional<Refused> obstacle = obstacle(nodes, request.keepsDirectives());
         if (asked == null) {
             Optional<String> why =
-                    unsuitable(nodes, shardSize).or(() -> obstacle.map(Refused::text));
+                    unsuitable(nodes.stream().map(NodeProbe::info).toList(), shardSize)
+                            .or(() -> obstacle.map(Refused::text));
             if (why.isPresent()) {
                 return asyncBecause(why.get());
             }
@@ -120,12 +121,17 @@ public record DurabilityChoice(
                 warnings);
     }
 
-    private static Optional<String> unsuitable(List<NodeProbe> nodes, int shardSize) {
+    /// {@return whether a new cluster of Dunlin nodes with these replies to `INFO` would be lossless}
+    public static boolean suitsLossless(List<Map<String, String>> infos, int shardSize) {
+        return infos.size() >= SwitchDurability.KEEPERS && unsuitable(infos, shardSize).isEmpty();
+    }
+
+    private static Optional<String> unsuitable(List<Map<String, String>> infos, int shardSize) {
         if (shardSize == 1) {
             return Optional.of("it has no replicas");
         }
-        return nodes.stream()
-                .map(node -> node.info().getOrDefault("maxmemory_policy", ""))
+        return infos.stream()
+                .map(info -> info.getOrDefault("maxmemory_policy", ""))
                 .filter(policy -> policy.startsWith("allkeys-"))
                 .findFirst()
                 .map(policy -> "maxmemory-policy " + policy + " makes it a cache");

@@ -5,7 +5,6 @@ import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.ClusterNode;
-import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.Voting;
@@ -67,12 +66,6 @@ public final class RemoveNode {
         if (answers && node.isPrimary()) {
             steps.add(new Step.AwaitClients(List.of(SlotChanges.member(node)), 0));
         }
-        if (node.primary() != null && isLastReplica(topology, node, node.primary())) {
-            warnings.add(
-                    "the shard of "
-                            + topology.node(node.primary()).map(ClusterNode::name).orElse("?")
-                            + " has no other replica: no replica can take over if its primary fails");
-        }
         if (!answers) {
             warnings.add(mayReturn(node));
         }
@@ -108,11 +101,6 @@ public final class RemoveNode {
         return "only "
                 + count
                 + " primaries remain: if one fails, there is no majority to elect a new primary";
-    }
-
-    private static boolean isLastReplica(Topology topology, ClusterNode node, NodeId primary) {
-        return topology.replicasOf(primary).stream()
-                .noneMatch(other -> !other.id().equals(node.id()) && other.isUsable());
     }
 
     private static List<PlannedMigration> drain(Topology topology, ClusterNode node)

@@ -3,7 +3,6 @@ package dev.dunlin.controlplane.workflow.plan;
 
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
-import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
@@ -94,7 +93,7 @@ public record RoleChanges(KnownNodes known, ClusterSnapshot snapshot) {
         String donors =
                 shards.stream()
                         .filter(this::hasSpareReplica)
-                        .map(shard -> name(plan, shard.primary()))
+                        .map(shard -> shard.name(plan, topology))
                         .collect(Collectors.joining(" or "));
         return alone.stream()
                 .filter(_ -> !donors.isEmpty())
@@ -102,7 +101,7 @@ public record RoleChanges(KnownNodes known, ClusterSnapshot snapshot) {
                         "a replica of "
                                 + donors
                                 + " may move to "
-                                + name(plan, shard.primary())
+                                + shard.name(plan, topology)
                                 + ", which will have none ("
                                 + ALLOWED.name()
                                 + ")")
@@ -147,13 +146,5 @@ public record RoleChanges(KnownNodes known, ClusterSnapshot snapshot) {
     private static int barrier(NodeConfiguration node) {
         String value = node.values().getOrDefault(BARRIER, "1");
         return value.matches("[0-9]{1,9}") ? Integer.parseInt(value) : Integer.MAX_VALUE;
-    }
-
-    private String name(Plan plan, NodeId id) {
-        return snapshot.topology()
-                .node(id)
-                .map(ClusterNode::name)
-                .or(() -> plan.joining(id).map(Step.Member::name))
-                .orElse(id.value());
     }
 }

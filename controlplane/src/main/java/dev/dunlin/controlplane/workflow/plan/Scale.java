@@ -8,7 +8,6 @@ import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.Topology;
-import dev.dunlin.base.config.Declaration;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.nodeclient.Voting;
@@ -25,7 +24,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -190,7 +188,7 @@ public final class Scale {
                             + " replicas",
                     clusterctl("scale --help"));
         }
-        var copies = new DefaultCopies(snapshot, snapshot.declares(Declaration.DEFAULT_COPIES));
+        var copies = DefaultCopies.of(snapshot);
         for (ShardDurability shard : ShardDurability.all(snapshot)) {
             if (shard.isLossless() && replicas + 1 < copies.after(shard, replicas + 1)) {
                 throw SwitchDurability.tooFewNodes(
@@ -240,17 +238,6 @@ public final class Scale {
                                     + nodesAfter()
                                     + " nodes will vote, so every primary pings every node; for less traffic: ",
                             clusterctl("config set cluster-voters=primaries")));
-        }
-        boolean losesLastReplica =
-                IntStream.range(0, sizes.size())
-                        .anyMatch(i ->
-                                sizes.get(i) == 1
-                                        && !staying.get(i).isEmpty()
-                                        && !topology.replicasOf(staying.get(i).getFirst().id())
-                                                .isEmpty());
-        if (losesLastReplica) {
-            warnings.add(
-                    Advice.of("without replicas, no node can take over from a primary that fails"));
         }
         return Plan.of(
                 Plan.Kind.SCALE,
