@@ -28,6 +28,17 @@ public final class UserRules {
 
     private UserRules() {}
 
+    /// {@return whether a user with these rules from `ACL LIST` can do something without a password} PING does not count, because that is
+    /// usual for the probes of a load balancer.
+    public static boolean isOpen(List<String> rules) {
+        return rules.contains("on")
+                && rules.contains("nopass")
+                && rules.stream()
+                        .anyMatch(rule ->
+                                (rule.startsWith("+") || rule.startsWith("("))
+                                        && !rule.equals("+ping"));
+    }
+
     /// {@return the new rules} A part for which `given` has no rule stays as it is. A new user is on.
     ///
     /// Throws `IllegalArgumentException` for a rule with a password in plain text, or one that would depend on the old rules.

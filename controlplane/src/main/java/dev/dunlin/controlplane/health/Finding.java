@@ -112,6 +112,7 @@ public record Finding(Check check, Severity severity, String object, Advice seen
         ACL_DENIALS,
         ASYNC_NOT_CHOSEN,
         MIN_COPIES_LOWERED,
+        NODE_WITHOUT_PASSWORD,
         REHEARSAL_PASSED;
 
         private int rank() {

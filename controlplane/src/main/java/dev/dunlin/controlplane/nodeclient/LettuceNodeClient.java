@@ -163,6 +163,19 @@ public final class LettuceNodeClient implements NodeClient {
     }
 
     @Override
+    public boolean answersWithoutLogin(HostPort node) throws NodeException {
+        try {
+            connections.openWithoutLogin(node).close();
+            return true;
+        } catch (NodeException e) {
+            if (e.reason() == Reason.DENIED) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    @Override
     public void addSlots(HostPort node, SlotSet slots) throws NodeException {
         var args = cluster("ADDSLOTS");
         slots.forEach(args::add);

@@ -67,6 +67,9 @@ public interface NodeClient extends AutoCloseable {
     /// {@return the lines of `INFO`, all default sections}
     Map<String, String> info(HostPort node) throws NodeException;
 
+    /// {@return whether the node answers PING on a connection that has not logged in}
+    boolean answersWithoutLogin(HostPort node) throws NodeException;
+
     void addSlots(HostPort node, SlotSet slots) throws NodeException;
 
     void setConfigEpoch(HostPort node, long epoch) throws NodeException;

@@ -146,7 +146,17 @@ final class NodeConnections implements AutoCloseable {
 
     /// {@return a new connection to the node, which the caller closes}
     StatefulRedisConnection<byte[], byte[]> open(HostPort node) throws NodeException {
-        var connecting = logIn(new Place(node, 0), credentials.passwords().get().all());
+        return open(node, credentials.passwords().get().all());
+    }
+
+    /// {@return the same, for a connection that has only sent PING}
+    StatefulRedisConnection<byte[], byte[]> openWithoutLogin(HostPort node) throws NodeException {
+        return open(node, List.of());
+    }
+
+    private StatefulRedisConnection<byte[], byte[]> open(HostPort node, List<String> passwords)
+            throws NodeException {
+        var connecting = logIn(new Place(node, 0), passwords);
         try {
             return connected(node, connecting);
         } catch (NodeException e) {

@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane.production;
 
 import dev.dunlin.controlplane.configuration.ItemText;
+import dev.dunlin.controlplane.configuration.UserRules;
 import dev.dunlin.controlplane.health.Remedy;
 import dev.dunlin.controlplane.production.Inspection.Member;
 import java.util.ArrayList;
@@ -52,21 +53,12 @@ final class AccessItems {
                 && DATA_PORTS.stream().noneMatch(node::listensOn);
     }
 
-    /// A user that may only PING is usual for the probes of a load balancer.
     private static Stream<String> usersWithoutPassword(Member node) {
         return node.details().acl().list().stream()
                 .map(line -> List.of(line.string().split(" ", -1)))
-                .filter(words -> words.size() > 2 && isOpen(words.subList(2, words.size())))
+                .filter(words ->
+                        words.size() > 2 && UserRules.isOpen(words.subList(2, words.size())))
                 .map(words -> words.get(1));
-    }
-
-    private static boolean isOpen(List<String> rules) {
-        return rules.contains("on")
-                && rules.contains("nopass")
-                && rules.stream()
-                        .anyMatch(rule ->
-                                (rule.startsWith("+") || rule.startsWith("("))
-                                        && !rule.equals("+ping"));
     }
 
     private static Remedy givePassword(Inspection check, String user, List<Member> members) {

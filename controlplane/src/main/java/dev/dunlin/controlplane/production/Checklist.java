@@ -29,7 +29,11 @@ public final class Checklist {
 
     private static final List<Row> ROWS =
             List.of(
-                    row("authentication", "every client must log in", AccessItems::authentication),
+                    row(
+                            "authentication",
+                            "every client must log in",
+                            AccessItems::authentication,
+                            Check.NODE_WITHOUT_PASSWORD),
                     row(
                             "debug",
                             "remote clients cannot run DEBUG or change where files are written",

@@ -17,6 +17,7 @@ import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.health.Disagreements;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.Logins;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.topology.Durability;
@@ -217,6 +218,20 @@ public final class Changes {
         return runner;
     }
 
+    Logins logins() {
+        return new Logins(client, known.round());
+    }
+
+    /// Throws [Refused] if a node that joins in the plan would serve the cluster's data without its password.
+    void requirePasswords(Plan plan, ClusterSnapshot snapshot, List<NodeProbe> nodes)
+            throws Refused {
+        new LoginPlans(logins())
+                .requireAtJoin(
+                        snapshot,
+                        nodes.stream().filter(node -> plan.joining(node.id()).isPresent()).toList(),
+                        () -> new ConfigurationChanges(this).newest(snapshot));
+    }
+
     /// Keeps a plan that was just made, so that it can be started. {@return it, with the identity of its cluster}
     Plan keep(Plan plan) {
         return plans.keep(
@@ -271,6 +286,8 @@ public final class Changes {
     /// settings, users and function libraries.
     Plan checkedJoin(Plan draft, ClusterSnapshot snapshot, List<NodeProbe> joining, boolean copies)
             throws Refused {
+        // The other refusals advise weakening the cluster, which would be in vain.
+        requirePasswords(draft, snapshot, joining);
         Plan plan = LosslessPlans.joining(draft, snapshot, joining);
         Set<NodeId> replicas =
                 plan.stepsOf(Step.AttachReplica.class).stream()
@@ -280,7 +297,7 @@ public final class Changes {
         for (NodeProbe node : joining) {
             BusSecretPlans.requireCanJoin(stored, node.address(), node.info());
         }
-        LoginPlans.requireAtJoin(plan, snapshot, stored, joining);
+        LoginPlans.requireMasterauth(plan, joining);
         for (NodeProbe node : copies ? joining.reversed() : List.<NodeProbe>of()) {
             // A replica gets the libraries with the data.
             plan =
@@ -318,6 +335,8 @@ public final class Changes {
                                 Optional.of(Target.node(topology, primary.get().value())))
                         : new AddNode.Role.Primary(false, THRESHOLD_DEFAULT);
         NodeProbe probe = NodeProbe.of(client, place);
+        Plan plan = FillPlace.join(topology, probe, gone, role);
+        requirePasswords(plan, snapshot, List.of(probe));
         // The platform gives a node its settings and users, which may be newer than those of the
         // other nodes.
         List<ConfigItem.Kind> copied =
@@ -325,11 +344,7 @@ public final class Changes {
         return checked(
                 new ConfigurationPlans(known, snapshot)
                         .joining(
-                                replicaDeclaration()
-                                        .afterJoin(
-                                                FillPlace.join(topology, probe, gone, role),
-                                                snapshot,
-                                                probe),
+                                replicaDeclaration().afterJoin(plan, snapshot, probe),
                                 probe,
                                 copied,
                                 new ConfigurationChanges(this).newest(snapshot)),
@@ -340,12 +355,12 @@ public final class Changes {
     /// Plans to let a blank node serve the slots of a member that is gone with all copies of its
     /// data.
     public Plan takeOver(HostPort place, NodeId lost) throws Refused {
-        Topology topology = settled().topology();
-        return keep(
-                FillPlace.takeOver(
-                        topology,
-                        NodeProbe.of(client, place),
-                        Target.node(topology, lost.value())));
+        var snapshot = settled();
+        Topology topology = snapshot.topology();
+        NodeProbe probe = NodeProbe.of(client, place);
+        Plan plan = FillPlace.takeOver(topology, probe, Target.node(topology, lost.value()));
+        requirePasswords(plan, snapshot, List.of(probe));
+        return keep(plan);
     }
 
     /// Plans to make a member a replica of another one.
@@ -495,11 +510,11 @@ public final class Changes {
     /// Plans to start the stopped lossless shard of `lost` on the blank node at `place`.
     public Plan acceptLoss(HostPort place, String lost) throws Refused {
         var snapshot = settled();
-        return keep(
-                AcceptLoss.fromBlankNode(
-                        snapshot,
-                        NodeProbe.of(client, place),
-                        Target.node(snapshot.topology(), lost)));
+        NodeProbe probe = NodeProbe.of(client, place);
+        Plan plan =
+                AcceptLoss.fromBlankNode(snapshot, probe, Target.node(snapshot.topology(), lost));
+        requirePasswords(plan, snapshot, List.of(probe));
+        return keep(plan);
     }
 
     /// {@return the plan with this id}

@@ -48,7 +48,7 @@ public record Creations(Changes changes) {
         requireNoFailedCreation(nodes);
         Creation creation = plan(nodes, CreateCluster.place(nodes, replicas), request);
         Plan plan = creation.plan();
-        LoginPlans.requireAtCreation(plan, nodes);
+        LoginPlans.requireMasterauth(plan, nodes);
         BusSecretPlans.requireRights(new ConfigurationCommands(changes.client()), plan);
         if (plan.shards().size() == 1 && !creation.storesVoters()) {
             OneShardPlans.requireVoters(changes.client(), nodes, acceptNoFailover);
@@ -81,6 +81,7 @@ public record Creations(Changes changes) {
             places.addAll(shard.replicas());
         }
         List<NodeProbe> nodes = changes.probe(places);
+        new LoginPlans(changes.logins()).requireAtCreation(nodes);
         DurabilityChoice choice =
                 DurabilityChoice.lossless(
                         new DurabilityChoice.Request(asked, true), nodes, shardSize);
@@ -101,6 +102,7 @@ public record Creations(Changes changes) {
             PlacementPlanner.Placement placement,
             DurabilityChoice.Request request)
             throws Refused {
+        new LoginPlans(changes.logins()).requireAtCreation(nodes);
         int shardSize =
                 1
                         + placement.shards().stream()

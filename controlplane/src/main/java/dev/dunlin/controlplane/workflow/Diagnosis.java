@@ -5,6 +5,7 @@ import dev.dunlin.controlplane.health.DefaultChecks;
 import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.health.Findings;
 import dev.dunlin.controlplane.health.HealthChecks;
+import dev.dunlin.controlplane.health.LoginChecks;
 import dev.dunlin.controlplane.health.PlaceChecks;
 import dev.dunlin.controlplane.health.ProtectionChecks;
 import dev.dunlin.controlplane.inventory.Inventory;
@@ -30,6 +31,7 @@ public record Diagnosis(
                 findings.attempt("copies", () -> changes.known().inventory(snapshot));
         HealthChecks.run(snapshot, inventory, observed.moving(), findings);
         findings.collect("configuration", () -> configuration(changes, snapshot));
+        findings.collect("passwords", () -> LoginChecks.run(changes.logins().ofMembers(snapshot)));
         findings.collect("machines and zones", () -> PlaceChecks.notes(snapshot));
         findings.collect("backups and rehearsals", () -> ProtectionChecks.notes(snapshot));
         if (!observed.moving()) {

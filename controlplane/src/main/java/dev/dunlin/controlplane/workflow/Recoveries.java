@@ -52,7 +52,7 @@ public record Recoveries(Changes changes) {
                         .ifPresent(blank::add);
             }
         }
-        return changes.keep(
+        Plan plan =
                 Recover.plan(
                         snapshot,
                         Plan.Kind.RECOVER,
@@ -62,7 +62,9 @@ public record Recoveries(Changes changes) {
                                 null,
                                 backupMs,
                                 missing == Recover.Missing.EMPTY ? heldKeys(snapshot) : Map.of(),
-                                acceptsLoss)));
+                                acceptsLoss));
+        changes.requirePasswords(plan, snapshot, blank);
+        return changes.keep(plan);
     }
 
     /// {@return how many keys the best copy of each shard has in its slots that wait for a backup}

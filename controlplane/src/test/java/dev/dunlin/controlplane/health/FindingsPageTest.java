@@ -407,6 +407,9 @@ class FindingsPageTest {
             case MIN_COPIES_LOWERED -> row("WARN",
                     "A plan has lowered the default of [`min-copies`](../applications/lossless.md#too-few-copies) to 1, and every shard has two replicas in sync again.",
                     "Run `durability lossless`, which returns it to 2. To keep 1, add `--min-copies 1`.");
+            case NODE_WITHOUT_PASSWORD -> row("WARN",
+                    "A node serves clients that have not logged in, although other nodes require a password.",
+                    "Give it the `requirepass` or the ACL file of the others; see [Users and passwords](../operate/security.md).");
             case WRITES_PAUSED -> row("WARN",
                     "CLIENT PAUSE holds the writes of a primary for more than 10 further seconds.",
                     "Run `call CLIENT UNPAUSE`, unless the pause is still needed.");

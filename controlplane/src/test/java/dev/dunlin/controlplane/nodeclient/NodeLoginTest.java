@@ -14,8 +14,12 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Passwords as redis-server judges them.
 class NodeLoginTest {
@@ -56,6 +60,23 @@ class NodeLoginTest {
                                     Duration.ofSeconds(1)))
                     .hasMessageContaining("unknown command")
                     .hasMessageNotContaining("planted");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"+@all", "-acl"})
+    void givenARedisNode_whenItGetsAPassword_thenItIsNoLongerOpenAlsoIfItsUsersAreHidden(
+            String right) throws Exception {
+        try (var node = RedisServer.inCluster(temp, NODE_TIMEOUT_MS);
+                var client = client("secret")) {
+            node.call("acl", "setuser", "default", right);
+            var logins = new Logins(client, new Round(Executors::newVirtualThreadPerTaskExecutor));
+            assertThat(logins.of(address(node), client.info(address(node))))
+                    .isEqualTo(Logins.Access.OPEN);
+
+            node.call("config", "set", "requirepass", "secret");
+
+            assertThat(logins.of(address(node), Map.of())).isEqualTo(Logins.Access.PROTECTED);
         }
     }
 

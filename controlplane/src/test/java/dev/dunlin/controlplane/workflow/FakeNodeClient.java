@@ -256,6 +256,11 @@ public final class FakeNodeClient implements NodeClient {
     }
 
     @Override
+    public boolean answersWithoutLogin(HostPort address) throws NodeException {
+        return call(address, _ -> true);
+    }
+
+    @Override
     public void addSlots(HostPort address, SlotSet slots) throws NodeException {
         send(
                 address,

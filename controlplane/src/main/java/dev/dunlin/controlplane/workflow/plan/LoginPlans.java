@@ -5,53 +5,74 @@ import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.controlplane.configuration.ConfigurationCopy;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.Logins;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// Refuses nodes whose passwords do not fit their cluster, because no plan copies `requirepass` or `masterauth`.
 ///
-/// Redis and Valkey do not report their logins, so they pass. Pure.
-public final class LoginPlans {
-    private LoginPlans() {}
-
-    /// Throws [Refused] unless these nodes can form the cluster of the plan.
-    public static void requireAtCreation(Plan plan, List<NodeProbe> nodes) throws Refused {
-        if (nodes.stream().anyMatch(node -> Info.requiresLogin(node.info()))) {
-            requireNoneOpen(nodes);
+/// Thread: the caller's; it asks the nodes and blocks.
+public record LoginPlans(Logins logins) {
+    /// Throws [Refused] if only some nodes of a new cluster require a password.
+    public void requireAtCreation(List<NodeProbe> nodes) throws Refused {
+        List<NodeProbe> open = open(nodes);
+        if (open.size() < nodes.size()) {
+            refuseOpen(open);
         }
-        requireMasterauth(plan, nodes);
     }
 
-    /// Throws [Refused] unless these nodes can join. While some members have no password yet, a new one needs none either.
-    public static void requireAtJoin(
-            Plan plan,
-            ClusterSnapshot snapshot,
-            StoredConfiguration stored,
-            List<NodeProbe> joining)
+    /// Throws [Refused] if one of these nodes would need no password, although a member requires one.
+    public void requireAtJoin(ClusterSnapshot snapshot, List<NodeProbe> joining, StoredUsers stored)
             throws Refused {
-        List<Map<String, String>> members =
-                snapshot.topology().nodes().stream().map(snapshot::infoOf).toList();
-        boolean locked =
-                members.stream().anyMatch(Info::requiresLogin)
-                        && members.stream().noneMatch(Info::isOpen);
-        if (locked && !stored.entries().containsKey(ConfigurationCopy.DEFAULT_USER)) {
-            requireNoneOpen(joining);
+        List<NodeProbe> open = open(joining);
+        if (open.isEmpty() || !logins.ofMembers(snapshot).containsValue(Logins.Access.PROTECTED)) {
+            return;
         }
-        requireMasterauth(plan, joining);
+        // A Dunlin node gets the stored configuration before it joins.
+        boolean isStored = stored.read().entries().containsKey(ConfigurationCopy.DEFAULT_USER);
+        refuseOpen(
+                open.stream()
+                        .filter(node -> !isStored || Info.configurationVersion(node.info()) < 0)
+                        .toList());
     }
 
-    private static void requireNoneOpen(List<NodeProbe> nodes) throws Refused {
+    /// Reads the cluster's stored configuration, which is rarely needed.
+    @FunctionalInterface
+    public interface StoredUsers {
+        StoredConfiguration read() throws Refused;
+    }
+
+    private List<NodeProbe> open(List<NodeProbe> nodes) throws Refused {
+        var open = new ArrayList<NodeProbe>();
+        for (NodeProbe node : nodes) {
+            Logins.Access access = logins.of(node.address(), node.info());
+            if (access == Logins.Access.UNKNOWN) {
+                throw new Refused(
+                        Refused.Code.UNREACHABLE,
+                        "no answer from "
+                                + node.address()
+                                + ", so it is not known whether it requires a password",
+                        "run the command again");
+            }
+            if (access == Logins.Access.OPEN) {
+                open.add(node);
+            }
+        }
+        return open;
+    }
+
+    private static void refuseOpen(List<NodeProbe> open) throws Refused {
         refuse(
-                nodes,
-                node -> Info.isOpen(node.info()),
-                "the other nodes require a password, but anyone could read their data at ",
+                open,
+                _ -> true,
+                "other nodes require a password, but anyone could read their data at ",
                 "give each of those the requirepass or the ACL file of the others, and run the command again");
     }
 
-    /// With a TLS port, a replica may log in with its certificate instead.
-    private static void requireMasterauth(Plan plan, List<NodeProbe> nodes) throws Refused {
+    /// Throws [Refused] if a new replica could not log in. With a TLS port it may use its certificate, and Redis and Valkey do not say.
+    public static void requireMasterauth(Plan plan, List<NodeProbe> nodes) throws Refused {
         var replicas =
                 plan.stepsOf(Step.AttachReplica.class).stream()
                         .map(attach -> attach.replica().id())
