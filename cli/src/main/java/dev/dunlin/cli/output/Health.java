@@ -21,6 +21,7 @@ public enum Health {
     private static final Set<String> DEGRADING =
             Set.of(
                     "NODE_UNREACHABLE",
+                    "NODE_LOADING",
                     "NODE_FAILED",
                     "REPLICA_LINK_DOWN",
                     "SHARD_WITHOUT_REPLICA",

@@ -41,6 +41,7 @@ public record Finding(Check check, Severity severity, String object, Advice seen
         VIEWS_DIFFER,
         CLUSTER_DOWN,
         NODE_UNREACHABLE,
+        NODE_LOADING,
         NODE_FAILED,
         BUS_LINK_REFUSED,
         NO_BUS_SECRET,

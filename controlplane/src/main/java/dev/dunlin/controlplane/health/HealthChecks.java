@@ -269,12 +269,19 @@ public final class HealthChecks {
         for (ClusterNode node : topology.nodes()) {
             var silence = snapshot.silence(node.address());
             String absence = absence(node);
-            if (absence != null) {
+            Severity whileAway =
+                    node.isPrimary() && !node.slots().isEmpty() ? Severity.ERROR : Severity.WARN;
+            if (snapshot.isLoading(node)) {
+                add(
+                        Check.NODE_LOADING,
+                        whileAway,
+                        "node " + node.name(),
+                        "it is running, and serves no clients until it has loaded its data",
+                        Remedy.WATCH.noting("wait; a restart would only begin the load again"));
+            } else if (absence != null) {
                 add(
                         Check.NODE_UNREACHABLE,
-                        node.isPrimary() && !node.slots().isEmpty()
-                                ? Severity.ERROR
-                                : Severity.WARN,
+                        whileAway,
                         "node " + node.name(),
                         absence + lastPlace(node),
                         silence.map(failure -> failure.adviceOr(""))

@@ -214,6 +214,14 @@ public record ClusterSnapshot(
                         .isPresent();
     }
 
+    /// {@return whether a member says that it loads its data} Some releases of Redis say so by refusing CLUSTER NODES.
+    public boolean isLoading(ClusterNode node) {
+        return Info.number(infoOf(node), "loading", 0) > 0
+                || silence(node.address())
+                        .filter(failure -> failure.shows(NodeException.Fact.LOADS_DATA))
+                        .isPresent();
+    }
+
     /// {@return one of [Report.Answered#settings]; empty if it is not known}
     public String settingOf(ClusterNode node, String name) {
         return answerOf(node).map(answer -> answer.settings().get(name)).orElse("");

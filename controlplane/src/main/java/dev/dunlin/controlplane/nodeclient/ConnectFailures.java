@@ -36,6 +36,12 @@ final class ConnectFailures {
         return result;
     }
 
+    /// {@return whether a running node has refused PING, because it loads, is busy, has no current data or cannot write its files}
+    static boolean isStateOfNode(HostPort node, Throwable error) {
+        var reply = NodeException.replied(node, rootText(error));
+        return reply.reason() == Reason.LOADING || reply.shows(Fact.CANNOT_WRITE);
+    }
+
     static NodeException explain(HostPort node, Throwable error, boolean tls) {
         String text = rootText(error);
         if (text.startsWith("Invalid first byte")) {

@@ -58,6 +58,10 @@ final class NodeConnections implements AutoCloseable {
 
     private final ClientResources resources;
     private final RedisClient client;
+
+    /// For a node that refuses PING because of its state. It still answers INFO and CLUSTER.
+    private final RedisClient clientWithoutPing;
+
     private final Map<Place, CompletableFuture<StatefulRedisConnection<byte[], byte[]>>>
             connections = new ConcurrentHashMap<>();
 
@@ -88,11 +92,14 @@ final class NodeConnections implements AutoCloseable {
                         .socketOptions(
                                 SocketOptions.builder().connectTimeout(CONNECT_TIMEOUT).build())
                         .build());
+        clientWithoutPing = RedisClient.create(resources);
+        clientWithoutPing.setOptions(
+                client.getOptions().mutate().pingBeforeActivateConnection(false).build());
     }
 
     /// Runs `listener`, which must not block, whenever a connection ends that we have not closed.
     void onLoss(Runnable listener) {
-        client.addListener(
+        var states =
                 new RedisConnectionStateListener() {
                     @Override
                     public void onRedisDisconnected(RedisChannelHandler<?, ?> connection) {
@@ -106,7 +113,9 @@ final class NodeConnections implements AutoCloseable {
                             RedisChannelHandler<?, ?> connection, SocketAddress address) {
                         established.add(connection);
                     }
-                });
+                };
+        client.addListener(states);
+        clientWithoutPing.addListener(states);
     }
 
     private static SslOptions sslOptions(@Nullable Supplier<TlsMaterial> tls) {
@@ -233,11 +242,16 @@ final class NodeConnections implements AutoCloseable {
 
     private CompletableFuture<StatefulRedisConnection<byte[], byte[]>> connect(
             Place place, String password) {
-        return ConnectFailures.withCause(() -> connectOnce(place, password));
+        // Lettuce opens a connection with AUTH, or without a password with PING.
+        return ConnectFailures.withCause(() -> connectOnce(client, place, password))
+                .exceptionallyCompose(e ->
+                        password.isEmpty() && ConnectFailures.isStateOfNode(place.node(), e)
+                                ? connectOnce(clientWithoutPing, place, password)
+                                : CompletableFuture.failedFuture(e));
     }
 
     private CompletableFuture<StatefulRedisConnection<byte[], byte[]>> connectOnce(
-            Place place, String password) {
+            RedisClient with, Place place, String password) {
         try {
             var uri =
                     RedisURI.builder()
@@ -258,7 +272,7 @@ final class NodeConnections implements AutoCloseable {
             } else if (!password.isEmpty()) {
                 uri.withAuthentication(credentials.user(), password.toCharArray());
             }
-            return client.connectAsync(CODEC, uri.build()).toCompletableFuture();
+            return with.connectAsync(CODEC, uri.build()).toCompletableFuture();
         } catch (RedisException | IllegalStateException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -317,6 +331,7 @@ final class NodeConnections implements AutoCloseable {
     public void close() {
         connections.clear();
         client.shutdown(Duration.ZERO, CONNECT_TIMEOUT);
+        clientWithoutPing.shutdown(Duration.ZERO, CONNECT_TIMEOUT);
         resources
                 .shutdown(0, CONNECT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .awaitUninterruptibly();

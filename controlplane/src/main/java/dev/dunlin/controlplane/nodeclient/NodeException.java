@@ -94,6 +94,8 @@ public final class NodeException extends Exception {
         BUSY_FUNCTION,
         /// The node runs, but cannot write its files.
         CANNOT_WRITE,
+        /// The node runs, and loads its data.
+        LOADS_DATA,
         WRONG_PASSWORD,
         NO_PASSWORD_SET,
         NO_PERMISSION,
@@ -204,6 +206,7 @@ public final class NodeException extends Exception {
                             case BUSY_SCRIPT -> text.contains("only call SCRIPT KILL");
                             case BUSY_FUNCTION -> text.contains("only call FUNCTION KILL");
                             case CANNOT_WRITE -> text.contains("MISCONF ");
+                            case LOADS_DATA -> text.startsWith("LOADING ");
                             // The second is how Redis 5 says it.
                             case WRONG_PASSWORD ->
                                     text.contains("WRONGPASS")

@@ -44,7 +44,7 @@ class FindingsPageTest {
             | `--fail-on` | Findings |
             |---|---|
             | `error` | every error |
-            | `degraded`, the default | also the warnings `NODE_UNREACHABLE`, `NODE_FAILED`, `REPLICA_LINK_DOWN`, `SHARD_WITHOUT_REPLICA`, `OPEN_SLOT`, `KEEPERS_LOST`, `IN_SYNC_SET_INCOMPLETE`, `MIXED_DURABILITY`, `RELEASE_TOO_OLD`, `DATA_LOST`, `LOGGED_WRITES_FAILED` and `CHECK_FAILED` |
+            | `degraded`, the default | also the warnings `NODE_UNREACHABLE`, `NODE_LOADING`, `NODE_FAILED`, `REPLICA_LINK_DOWN`, `SHARD_WITHOUT_REPLICA`, `OPEN_SLOT`, `KEEPERS_LOST`, `IN_SYNC_SET_INCOMPLETE`, `MIXED_DURABILITY`, `RELEASE_TOO_OLD`, `DATA_LOST`, `LOGGED_WRITES_FAILED` and `CHECK_FAILED` |
             | `warn` | every error and every warning |
 
             Lost data is never called healthy. `DATA_LOST` is only a note in a [cache](../operate/cache.md), so `check` exits with 0 there, but its last line
@@ -410,6 +410,9 @@ class FindingsPageTest {
             case NODE_WITHOUT_PASSWORD -> row("WARN",
                     "A node serves clients that have not logged in, although other nodes require a password.",
                     "Give it the `requirepass` or the ACL file of the others; see [Users and passwords](../operate/security.md).");
+            case NODE_LOADING -> row("ERROR for a primary with slots; else WARN",
+                    "A node loads its files, or the data of a full sync, and answers clients with `LOADING`.",
+                    "Wait. `INFO persistence` on the node shows the progress.");
             case WRITES_PAUSED -> row("WARN",
                     "CLIENT PAUSE holds the writes of a primary for more than 10 further seconds.",
                     "Run `call CLIENT UNPAUSE`, unless the pause is still needed.");

@@ -9,6 +9,7 @@ import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.secrets.Passwords;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.RedisServer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -77,6 +78,23 @@ class NodeLoginTest {
             node.call("config", "set", "requirepass", "secret");
 
             assertThat(logins.of(address(node), Map.of())).isEqualTo(Logins.Access.PROTECTED);
+        }
+    }
+
+    @Test
+    void givenANodeThatCannotSave_whenAClientWithoutAPasswordConnects_thenItGetsAnswers()
+            throws Exception {
+        try (var node = RedisServer.inCluster(temp, NODE_TIMEOUT_MS);
+                var client = client()) {
+            Files.createDirectories(temp.resolve("dump.rdb/in-the-way"));
+            node.call("config", "set", "save", "3600 1");
+            node.call("bgsave");
+            Await.until(
+                    "the save has failed", () -> node.info("rdb_last_bgsave_status").equals("err"));
+
+            assertThat(client.clusterNodes(address(node))).hasSize(1);
+            assertThatThrownBy(() -> client.ask(address(node), "PING"))
+                    .hasMessageContaining("MISCONF");
         }
     }
 

@@ -293,6 +293,23 @@ class AdviceTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void givenALoadingNode_whenChecked_thenItIsNotCalledUnreachable(boolean answers)
+            throws Exception {
+        var cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
+        if (answers) {
+            cluster.at(7002).moreInfo.put("loading", "1");
+        } else {
+            cluster.at(7002).busy = "LOADING Redis is loading the dataset in memory";
+        }
+
+        assertThat(check(cluster, Finding.Check.NODE_UNREACHABLE)).isEmpty();
+        assertThat(check(cluster, Finding.Check.NODE_LOADING))
+                .map(finding -> finding.severity() + " " + finding.object())
+                .containsExactly("ERROR node 127.0.0.1:7002");
+    }
+
     @Test
     void givenAFrozenLocalNode_whenChecked_thenStartingItIsNotTheAdvice() throws Exception {
         var cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
