@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
+import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.build.UpgradeRules;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
@@ -470,10 +471,13 @@ public final class HealthChecks {
     /// Lossless shards refuse the commands that redis-cli repairs a cluster with.
     private Remedy fix() {
         if (isBlank()) {
-            return Remedy.clusterctl("create", someAddress(), "HOST:PORT...")
+            // A wiped member looks like a new node, and a second cluster would take its clients.
+            return Remedy.clusterctl("check --seed", "HOST:PORT")
                     .noting(
-                            "it is an empty node; name all nodes of the new cluster."
-                                    + " If its server was reinstalled, check another member instead");
+                            Advice.of(
+                                    "it is an empty node, which may be a member that has lost its files, so name another member."
+                                            + " Only if there is no cluster yet, run ",
+                                    Advice.clusterctl("create", someAddress(), "HOST:PORT...")));
         }
         return ShardDurability.anyHasRecord(snapshot)
                 ? Remedy.clusterctl("durability")

@@ -96,12 +96,15 @@ public final class ProtectionChecks {
 
     /// {@return the location of the newest base backup that a node knows of, or else a placeholder}
     public static String archivePlace(ClusterSnapshot snapshot) {
+        return newestArchive(snapshot).map(KnownCopy::place).orElse(UNKNOWN_PLACE);
+    }
+
+    /// {@return the archive with the latest base backup that a node knows of}
+    static Optional<KnownCopy> newestArchive(ClusterSnapshot snapshot) {
         return infos(snapshot).stream()
                 .flatMap(info -> KnownCopy.of(info).stream())
                 .filter(copy -> copy.kind() == KnownCopy.Kind.ARCHIVE)
-                .max(Comparator.comparingLong(KnownCopy::timeMs))
-                .map(KnownCopy::place)
-                .orElse(UNKNOWN_PLACE);
+                .max(Comparator.comparingLong(KnownCopy::timeMs));
     }
 
     private static Finding rehearse(ClusterSnapshot snapshot, Check check, String evidence) {

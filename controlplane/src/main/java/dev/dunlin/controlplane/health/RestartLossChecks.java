@@ -16,6 +16,11 @@ import java.util.Optional;
 
 /// Reports primaries that serve without writes that they had before a restart (ADR 72).
 final class RestartLossChecks {
+    private static final Remedy FROM_STANDBY =
+            Remedy.clusterctl("standby status")
+                    .noting(
+                            "the standby has writes that this cluster lacks; that prints the commands that keep them");
+
     private RestartLossChecks() {}
 
     /// The latest loss comes first, because a key that is added first stays. A cache gets one note for each node.
@@ -23,16 +28,24 @@ final class RestartLossChecks {
         var findings = new ArrayList<Finding>();
         var noted = new HashSet<String>();
         for (LostWrites lost : inventory.lostWrites()) {
-            boolean standby = inventory.standbyMayPrecede(lost.loss().restartMs());
+            boolean standby =
+                    inventory.standbyHasLostWrites()
+                            || inventory.standbyMayPrecede(lost.loss().restartMs());
             boolean expected = lost.loss().expected() && lost.source().isEmpty() && !standby;
             if (!expected || noted.add(lost.node().name())) {
-                findings.add(finding(lost, expected, standby));
+                findings.add(
+                        finding(
+                                lost,
+                                expected,
+                                inventory.standbyHasLostWrites()
+                                        ? FROM_STANDBY
+                                        : remedy(lost, standby)));
             }
         }
         return findings;
     }
 
-    private static Finding finding(LostWrites lost, boolean expected, boolean standby) {
+    private static Finding finding(LostWrites lost, boolean expected, Remedy remedy) {
         return new Finding(
                 Check.DATA_LOST,
                 expected ? Severity.INFO : Severity.WARN,
@@ -42,7 +55,7 @@ final class RestartLossChecks {
                         + (expected
                                 ? ". With appendonly no, every crash loses writes"
                                 : copies(lost)),
-                remedy(lost, standby));
+                remedy);
     }
 
     /// An archive gets no time, because its log may have a gap before the restart.
@@ -75,15 +88,8 @@ final class RestartLossChecks {
             return Remedy.clusterctl("standby status")
                     .noting(
                             Advice.of(
-                                    "the standby may have the newest copy; ",
-                                    load.map(other ->
-                                                    Advice.of(
-                                                            "if it has none, run ",
-                                                            other.command(),
-                                                            "; "))
-                                            .orElse(Advice.of()),
-                                    "if you load the standby's keys or do without them, end this finding with ",
-                                    accept.command()));
+                                    "the standby may have the newest copy, so start its agent if that is down; only if the standby has none, run ",
+                                    load.orElse(accept).command()));
         }
         return load.map(command ->
                         command.noting(

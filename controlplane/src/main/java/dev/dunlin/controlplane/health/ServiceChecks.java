@@ -45,18 +45,7 @@ final class ServiceChecks {
         FeedSummary feed = FeedSummary.of(snapshot);
         // Without a primary that answers, the archive's lag is unknown.
         if (!feed.roles().isEmpty() && status.hasEmptyArchive(feed.archiveLagMs())) {
-            findings.add(
-                    new Finding(
-                            Check.ARCHIVE_EMPTY,
-                            Severity.WARN,
-                            "cluster",
-                            "the archive has no time that can be restored"
-                                    + lastSign(snapshot, Service.ARCHIVE),
-                            // The nodes learn the location only with the first base backup.
-                            Remedy.clusterctl("archive", "PLACE")
-                                    .noting(
-                                            "unless its first base backup is still running;"
-                                                    + " archive --end turns this check off")));
+            findings.add(withoutPosition(snapshot, status));
         }
         // Its advice to rejoin the standby would replace the only copy.
         if (kept.isEmpty()
@@ -78,6 +67,38 @@ final class ServiceChecks {
                 .map(last -> rehearsal(snapshot, last))
                 .ifPresent(findings::add);
         return findings;
+    }
+
+    /// The nodes keep the archive's position with their data. If they have lost that, they may still know of its base backups.
+    private static Finding withoutPosition(ClusterSnapshot snapshot, ServiceStatus status) {
+        long sinceMs = status.newest(Service.ARCHIVE).map(ReceivedReport::sinceMs).orElse(0L);
+        String cause = lastSign(snapshot, Service.ARCHIVE);
+        return ProtectionChecks.newestArchive(snapshot)
+                .filter(base -> base.timeMs() >= sinceMs)
+                .map(base ->
+                        new Finding(
+                                Check.ARCHIVE_LAGGING,
+                                Severity.WARN,
+                                "cluster",
+                                "the archive has restore points, but does not follow the nodes' present data"
+                                        + cause,
+                                Remedy.clusterctl("backup", base.place(), "--list")
+                                        .noting(
+                                                "this shows the times that can be restored; restore what is missing before you start the archiver again")))
+                .orElseGet(() ->
+                        new Finding(
+                                Check.ARCHIVE_EMPTY,
+                                Severity.WARN,
+                                "cluster",
+                                "the nodes know of no restore point of this cluster" + cause,
+                                // The nodes learn the location only with the first base backup.
+                                Remedy.clusterctl("archive", "PLACE")
+                                        .noting(
+                                                Advice.of(
+                                                        "unless its first base backup is still running; archive --end turns this check off."
+                                                                + " If the nodes have lost all their files, earlier restore points are listed by ",
+                                                        Advice.clusterctl(
+                                                                "backup PLACE --list")))));
     }
 
     /// {@return the cause to append to a finding about a lag; may be empty} It outlasts the follower that reported it.

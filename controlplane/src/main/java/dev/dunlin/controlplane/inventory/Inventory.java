@@ -11,7 +11,11 @@ import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedStatus;
 import dev.dunlin.base.feed.FollowerNote;
+import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.PartnerAnswer;
+import dev.dunlin.base.service.Problem;
+import dev.dunlin.base.service.ServiceReport;
+import dev.dunlin.base.service.ServiceStatus;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.FormerMember;
 import dev.dunlin.controlplane.nodeclient.Survivors;
@@ -183,12 +187,23 @@ public final class Inventory {
         return copies;
     }
 
-    /// A cluster that has lost all data has lost its role too.
+    /// A cluster that has lost all data has lost its role too. The reports of its agents are in another file.
     public boolean hasStandby() {
+        return standbyHasLostWrites()
+                || infos.stream().anyMatch(info -> FollowerNote.standbyOf(info).isPresent())
+                || (infos.stream().allMatch(info -> FeedStatus.of(info).role() == Pairing.Role.NONE)
+                        && ServiceStatus.of(infos)
+                                .newest(ServiceReport.Service.STANDBY)
+                                .isPresent());
+    }
+
+    /// {@return whether an agent has found that the standby has data that this cluster lacks}
+    public boolean standbyHasLostWrites() {
         return infos.stream()
-                .anyMatch(info ->
-                        FollowerNote.standbyOf(info).isPresent()
-                                || FeedStatus.of(info).answer() == PartnerAnswer.HAS_DATA);
+                        .anyMatch(info -> FeedStatus.of(info).answer() == PartnerAnswer.HAS_DATA)
+                || ServiceStatus.of(infos).current(ServiceReport.Service.STANDBY).stream()
+                        .flatMap(report -> report.problems().stream())
+                        .anyMatch(problem -> problem.code() == Problem.Code.SOURCE_LACKS_WRITES);
     }
 
     /// {@return whether the standby may have writes that were lost at this Unix time} It has none once it follows the source again.

@@ -393,8 +393,8 @@ class FindingsPageTest {
                     "Slots of the standby are [being copied](../protect/followers.md#when-slots-are-copied-again).",
                     "Wait. Start `standby follow` if it does not run.");
             case ARCHIVE_LAGGING -> row("WARN",
-                    "The archive [lags](../protect/followers.md#monitor) behind the cluster.",
-                    "Start `archive` with its former options, or read its warnings.");
+                    "The archive [lags](../protect/followers.md#monitor) behind the cluster, or has not followed it since its nodes lost their data.",
+                    "Start `archive` with its former options, or read its warnings. After a loss, first restore what is missing.");
             case SYNC_FAILED -> row("WARN; INFO if the shard lacks no copy",
                     "A primary has dropped a replica, a backup, an archiver or a standby agent, or a full sync has failed.",
                     "See [A sync fails](../operate/troubleshooting.md#a-sync-fails).");
@@ -450,7 +450,7 @@ class FindingsPageTest {
                     "No standby gets the writes of this active cluster.",
                     "Start `standby follow`, or rejoin the other cluster. `standby end` turns this check off.");
             case ARCHIVE_EMPTY -> row("WARN",
-                    "The archive has no restore point.",
+                    "An archiver has been started, but the nodes know of no restore point of this cluster.",
                     "Start `archive`, unless its first base backup is still running.");
             case ARCHIVE_DAMAGED -> row("WARN",
                     "The archiver has found a missing or corrupt object.",

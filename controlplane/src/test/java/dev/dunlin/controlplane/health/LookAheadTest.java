@@ -51,10 +51,12 @@ class LookAheadTest {
     }
 
     @Test
-    void givenABlankNode_whenChecked_thenAllAdviceIsToCreateACluster() {
+    void givenABlankNode_whenChecked_thenAllAdviceIsToAskAnotherMemberFirst() {
         assertThat(check("", "master"))
+                .allMatch(finding ->
+                        finding.remedy().note().contains("clusterctl create 192.0.2.1:6379"))
                 .map(finding -> finding.remedy().line())
-                .containsOnly("clusterctl create 192.0.2.1:6379 HOST:PORT...");
+                .containsOnly("clusterctl check --seed HOST:PORT");
     }
 
     @ParameterizedTest

@@ -28,6 +28,8 @@ class RestartLossAdviceTest {
     private static final HostPort PRIMARY = new HostPort("192.0.2.1", 6379);
     private static final KnownCopy ARCHIVE = copy(KnownCopy.Kind.ARCHIVE, "/archive", 10_000);
     private static final KnownCopy BACKUP = copy(KnownCopy.Kind.BACKUP, "/backups", 90_000);
+    private static final String AGENT =
+            "received=1;since=1;service=standby;process=p;restored=0;duration=0;keys=0;state=";
 
     private final Map<String, String> info = new HashMap<>();
     private String otherNodes = "";
@@ -146,6 +148,22 @@ class RestartLossAdviceTest {
         info.put("standby_until_ms", Long.toString(untilMs));
 
         assertThat(finding(loss(false)).remedy().line()).contains(advice);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "standby_partner_answer, has-data, true",
+        "service_0, " + AGENT + "stalled;problem=source-lacks-writes/a/b, true",
+        "service_0, " + AGENT + "exited, false"
+    })
+    void givenAnActiveClusterThatHasLostItsRoleToo_whenChecked_thenTheStandbyIsAdvised(
+            String field, String value, boolean isCertain) {
+        info.put(field, value);
+
+        Remedy remedy = finding(loss(false)).remedy();
+
+        assertThat(remedy.line()).isEqualTo("clusterctl standby status");
+        assertThat(remedy.note().contains("accept-data-loss")).isEqualTo(!isCertain);
     }
 
     @Test

@@ -86,7 +86,11 @@ class NodeLoginTest {
             throws Exception {
         try (var node = RedisServer.inCluster(temp, NODE_TIMEOUT_MS);
                 var client = client()) {
-            Files.createDirectories(temp.resolve("dump.rdb/in-the-way"));
+            String dir;
+            try (var first = client()) {
+                dir = first.ask(address(node), "CONFIG", "GET", "dir").list().getLast().string();
+            }
+            Files.createDirectories(Path.of(dir, "dump.rdb", "in-the-way"));
             node.call("config", "set", "save", "3600 1");
             node.call("bgsave");
             Await.until(

@@ -69,8 +69,9 @@ class ServiceHealthTest {
     @CsvSource({
         "90000, , ARCHIVE_LAGGING, archive s3://safe/new",
         "0, , NO_REHEARSAL, rehearse s3://safe/new",
-        "0, rehearsal, REHEARSAL_FAILED, rehearse s3://safe/new",
-        "-1, archive, ARCHIVE_EMPTY, archive PLACE",
+        "0, rehearsal;since=1, REHEARSAL_FAILED, rehearse s3://safe/new",
+        "-1, archive;since=1, ARCHIVE_LAGGING, backup s3://safe/new --list",
+        "-1, archive;since=3, ARCHIVE_EMPTY, archive PLACE",
     })
     void givenAKnownArchive_whenAFindingIsAboutIt_thenTheRemedyHasItsLocation(
             String lagMs, @Nullable String failed, String check, String command) throws Exception {
@@ -85,7 +86,7 @@ class ServiceHealthTest {
         if (failed != null) {
             info.put(
                     "service_0",
-                    "received=1;since=1;process=p;state=exited;problem=error/a/b;restored=0;duration=0;keys=0;service="
+                    "received=3;process=p;state=exited;problem=error/a/b;restored=0;duration=0;keys=0;service="
                             + failed);
         }
 

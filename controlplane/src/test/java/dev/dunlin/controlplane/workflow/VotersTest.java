@@ -183,7 +183,10 @@ class VotersTest {
                     new Maintenance(harness.changes).scale(new Scale.Size(null, 1), List.of(), 0);
             harness.complete(plan);
 
-            assertThat(plan.warnings()).isEmpty();
+            assertThat(plan.warnings())
+                    .singleElement()
+                    .asString()
+                    .contains("2 copies instead of 3");
             assertThat(PlaceChecks.losses(harness.changes.snapshot()))
                     .hasSize(3)
                     .allMatch(loss -> loss.nodes().size() == 2);
