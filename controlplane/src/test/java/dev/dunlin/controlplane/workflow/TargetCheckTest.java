@@ -118,9 +118,9 @@ class TargetCheckTest {
         replica.maxMemory = 10_000;
 
         assertThat(harness.changes.attach(replica.id, source.id).warnings())
-                .singleElement()
-                .asString()
-                .contains("would evict keys");
+                .satisfiesExactly(
+                        left -> assertThat(left).contains("1 copy instead of 2"),
+                        small -> assertThat(small).contains("would evict keys"));
         assertThat(harness.changes.failover("127.0.0.1:7005", false).warnings())
                 .singleElement()
                 .asString()
