@@ -7,7 +7,6 @@ import dev.dunlin.chaos.history.History;
 import dev.dunlin.chaos.history.Operation;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +14,11 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The terms of nodes as primaries, as seen from outside. A term ends when the node is replaced by a replica of its shard.
+///
+/// Polls can miss the time in which it was a replica. A higher epoch of another primary of the shard proves the replacement too.
 ///
 /// Unless nodes sync their files before they acknowledge, a term also ends when the node's process is killed or ends by itself.
 public final class Terms {
@@ -32,32 +34,42 @@ public final class Terms {
     private final List<String> promoted = new ArrayList<>();
     private final Set<String> demoted = new LinkedHashSet<>();
 
+    /// Every observation of a node that led a shard.
+    private final List<Role> primaries;
+
+    /// What a node has answered to a poll.
+    private record Role(String node, String shard, String name, long epoch, long timeNs) {
+        static Role of(Event event) {
+            String[] parts = String.valueOf(event.value()).split(":", -1);
+            long epoch = parts.length > 1 ? Long.parseLong(parts[1]) : 0;
+            return new Role(
+                    event.key(), String.valueOf(event.detail()), parts[0], epoch, event.timeNs());
+        }
+
+        boolean isPrimary() {
+            return name.equals("primary");
+        }
+
+        boolean isReplica() {
+            return name.equals("replica");
+        }
+    }
+
     public Terms(History history) {
-        Map<String, String> roles = new HashMap<>();
-        Set<String> silent = new HashSet<>();
-        Map<String, String> lastPromoted = new HashMap<>();
-        for (Event event : history.observed(Event.ROLE)) {
-            String node = event.key();
-            String role = String.valueOf(event.value()).split(":", -1)[0];
-            shards.put(node, String.valueOf(event.detail()));
-            if (role.equals(Event.SILENT)) {
-                silent.add(node);
-                continue;
-            }
-            silent.remove(node);
-            String before = roles.put(node, role);
-            if (role.equals("primary") && "replica".equals(before)) {
-                promoted.add(node);
-                lastPromoted.put(shardOf(node), node);
-            } else if (role.equals("replica") && before != null && !before.equals(role)) {
-                demoted.add(node);
-                end(node, event.timeNs());
+        List<Role> roles = history.observed(Event.ROLE).stream().map(Role::of).toList();
+        primaries = roles.stream().filter(Role::isPrimary).toList();
+        Map<String, Role> last = new HashMap<>();
+        for (Role role : roles) {
+            shards.put(role.node, role.shard);
+            Role before = role.name.equals(Event.SILENT) ? null : last.put(role.node, role);
+            if (before != null) {
+                change(before, role);
             }
         }
         // A node that stays down is never seen as a replica.
-        silent.stream()
-                .filter(node -> !lastPromoted.getOrDefault(shardOf(node), node).equals(node))
-                .forEach(node -> end(node, history.endNs()));
+        last.values().stream()
+                .filter(role -> !role.isReplica() && laterPrimaries(role).findAny().isPresent())
+                .forEach(role -> end(role.node, history.endNs()));
         if (!history.header().syncsAlways()) {
             history.observed(Event.EXIT).forEach(exit -> end(exit.key(), exit.timeNs()));
             for (FaultSpan fault : history.faults()) {
@@ -94,6 +106,39 @@ public final class Terms {
 
     String shardOf(String node) {
         return shards.getOrDefault(node, node);
+    }
+
+    private void change(Role before, Role now) {
+        if (before.isReplica()) {
+            if (now.isPrimary()) {
+                promoted.add(now.node);
+            }
+        } else if (now.isReplica()) {
+            demoted.add(now.node);
+            end(now.node, now.timeNs);
+        } else if (now.isPrimary()) {
+            laterPrimaries(before)
+                    .filter(other -> other.epoch < now.epoch)
+                    .findFirst()
+                    .ifPresent(other -> returned(before, other, now));
+        }
+    }
+
+    /// The node was replaced by `other`, and was elected again. It may have served in its new term before that was seen.
+    private void returned(Role before, Role other, Role now) {
+        promoted.add(now.node);
+        demoted.add(now.node);
+        end(now.node, Math.clamp(other.timeNs, before.timeNs, now.timeNs));
+        end(now.node, now.timeNs);
+    }
+
+    /// {@return the other primaries of the shard that had a higher epoch}
+    private Stream<Role> laterPrimaries(Role role) {
+        return primaries.stream()
+                .filter(other ->
+                        other.shard.equals(role.shard)
+                                && !other.node.equals(role.node)
+                                && other.epoch > role.epoch);
     }
 
     private void end(String node, long timeNs) {

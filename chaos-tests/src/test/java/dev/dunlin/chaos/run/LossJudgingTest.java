@@ -47,6 +47,39 @@ class LossJudgingTest {
     }
 
     @Test
+    void givenNoPollSawThePrimaryAsAReplica_whenAnotherHadAnEpochBetween_thenItWasReplaced() {
+        run.role("n1", "primary:11")
+                .lost("n1", "{a}")
+                .role("n1", Event.SILENT)
+                .role("n4", "primary:13")
+                .kept("n4", "{a}")
+                .role("n4", Event.SILENT)
+                .kept("n1", "{a}")
+                .role("n1", "primary:16")
+                .kept("n1", "{a}");
+
+        var judge = new HistoryJudge(run.end(), ServerKind.DUNLIN);
+
+        assertThat(judge.claims()).allMatch(claim -> claim.status() == Claim.Status.HELD);
+        assertThat(judge.measures()).containsEntry(Measure.FAILOVERS, 2.0);
+    }
+
+    @Test
+    void givenThatUnseenReplacement_whenTheNextTermLosesAWrite_thenItFails() {
+        run.role("n4", "primary:13").role("n4", Event.SILENT).role("n1", "primary:16");
+        run.lost("n1", "{a}").kept("n1", "{a}");
+
+        assertThat(failures(run)).anyMatch(text -> text.contains("n1 was not replaced"));
+    }
+
+    @Test
+    void givenOnlyAnotherShardHasAnEpochBetween_whenAWriteIsLost_thenItFails() {
+        run.lost("n1", "{a}").role("n2", "primary:13").role("n1", "primary:16").kept("n1", "{a}");
+
+        assertThat(failures(run)).anyMatch(text -> text.contains("n1 was not replaced"));
+    }
+
+    @Test
     void givenAPrimaryRestartsAndLosesWrites_whenJudged_thenItFails() {
         run.lost("n1", "{a}").fault("quick-restart", "n1").kept("n1", "{a}");
 
