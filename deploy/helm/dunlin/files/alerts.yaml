@@ -434,7 +434,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} cannot use a renewed password, token or certificate file"
-          description: "It keeps using the old content. Its log names the file."
+          description: "It keeps using the old passwords and certificates, and accepts only the valid lines of a token file. Its log names the file."
       - alert: DunlinControlPlaneCertificateExpiring
         expr: |-
           dunlin_controlplane_certificate_expiry_timestamp_seconds{job=~".*dunlin.*"} - time() < 7 * 86400

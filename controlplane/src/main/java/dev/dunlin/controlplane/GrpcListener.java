@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane;
 
-import dev.dunlin.base.file.SmallFile;
+import dev.dunlin.base.secrets.Renewal;
+import dev.dunlin.base.secrets.SecretLines;
 import dev.dunlin.base.secrets.TlsMaterial;
 import dev.dunlin.controlplane.access.AccessRules;
 import dev.dunlin.controlplane.access.Role;
@@ -100,16 +101,26 @@ record GrpcListener(
         }
         Path file = given == null ? OwnToken.ensure(options.dataDirectory()) : given;
         return new AccessRules(
-                renewals.watch("tokens", () -> tokens(file)),
+                renewals.watch(
+                        "tokens", Renewal.Source.of(() -> tokens(file), _ -> validTokens(file))),
                 given == null ? file.toString() : "",
                 anonymous);
     }
 
     private static Tokens tokens(Path file) throws IOException {
         try {
-            return Tokens.parse(SmallFile.lines(file));
+            return Tokens.parse(SecretLines.read(file));
         } catch (IllegalArgumentException e) {
             throw new IOException(file + ": " + e.getMessage());
+        }
+    }
+
+    /// Only a line that is in the file now gives access, so an unreadable file gives none.
+    private static Tokens validTokens(Path file) {
+        try {
+            return Tokens.valid(SecretLines.read(file));
+        } catch (IOException _) {
+            return Tokens.NONE;
         }
     }
 

@@ -32,6 +32,8 @@ import javax.net.SocketFactory;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The console's port over a real loopback socket, without any node.
 class ConsoleTest {
@@ -193,15 +195,17 @@ class ConsoleTest {
         }
     }
 
-    @Test
-    void givenAStream_whenItsTokenIsRemoved_thenItEnds() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "a mistake\n", "a lone CR\r"})
+    void givenAStream_whenItsTokenIsRemoved_thenItEnds(String otherLine) throws IOException {
         startWithViewer();
 
         try (Socket socket =
                 open("POST /api/v1/ConsoleService/Watch", "", LOCAL, JSON, AS_VIEWER)) {
             var reader = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
             assertThat(reader.readLine()).startsWith("HTTP/1.1 200");
-            Files.writeString(temp.resolve("tokens"), "viewer other another-token-0123456789");
+            Files.writeString(
+                    temp.resolve("tokens"), otherLine + "viewer other another-token-0123456789");
 
             assertThat(reader.lines().limit(200).collect(Collectors.joining()))
                     .contains("{\"result\":", "{\"error\":{\"code\":\"UNAUTHENTICATED\"");

@@ -2,7 +2,7 @@
 package dev.dunlin.cli.base;
 
 import com.google.protobuf.ByteString;
-import dev.dunlin.base.file.SmallFile;
+import dev.dunlin.base.secrets.SecretLines;
 import dev.dunlin.base.secrets.TokenProof;
 import dev.dunlin.controlplane.access.Tokens;
 import dev.dunlin.controlplane.v1.AccessServiceGrpc;
@@ -57,7 +57,7 @@ final class FoundToken {
                     || !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
                 return "";
             }
-            String token = Tokens.toSend(SmallFile.lines(file));
+            String token = Tokens.toSend(SecretLines.read(file));
             byte[] expected = proof.get().answer(token, challenge);
             return MessageDigest.isEqual(expected, reply.getProof().toByteArray()) ? token : "";
         } catch (StatusRuntimeException | IOException | IllegalArgumentException _) {

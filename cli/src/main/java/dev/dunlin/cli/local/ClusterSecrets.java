@@ -6,9 +6,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.base.file.AtomicFile;
 import dev.dunlin.base.file.DataFiles;
-import dev.dunlin.base.file.SmallFile;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.base.secrets.Passwords;
+import dev.dunlin.base.secrets.SecretLines;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ClientCredentials;
 import dev.dunlin.cli.base.ExitCode;
@@ -56,6 +56,11 @@ public final class ClusterSecrets {
                     "a password must be one line without leading or trailing spaces",
                     clusterctl("up --password-file FILE"));
         }
+        if (!new SecretLines("", secret).valid(List.of()).equals(List.of(secret))) {
+            throw CliException.usage(
+                    "this password would not be read back from a file, because it looks like a comment or begins with \\#; choose another",
+                    clusterctl("up --password-file FILE"));
+        }
         byte[] token = new byte[TOKEN_BYTES];
         new SecureRandom().nextBytes(token);
         String quoted = '"' + secret.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
@@ -78,7 +83,7 @@ public final class ClusterSecrets {
         try {
             return exist()
                     ? new ClientCredentials(
-                            Tokens.toSend(SmallFile.lines(tokens)),
+                            Tokens.toSend(SecretLines.read(tokens)),
                             null,
                             "",
                             this::isControlPlaneRunning)

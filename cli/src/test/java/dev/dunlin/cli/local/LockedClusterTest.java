@@ -211,7 +211,7 @@ class LockedClusterTest {
     }
 
     private void tokensAreRenewed() throws Exception {
-        cluster.write("tokens", PLANTED + "broken");
+        cluster.write("tokens", TOKENS + PLANTED + "broken");
         cluster.awaitMetric("files_unusable 1");
         try (var connection = connect("viewer")) {
             var watch =

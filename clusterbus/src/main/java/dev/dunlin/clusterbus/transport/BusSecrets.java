@@ -4,14 +4,16 @@ package dev.dunlin.clusterbus.transport;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.base.Invariant;
-import dev.dunlin.base.file.SmallFile;
+import dev.dunlin.base.secrets.SecretLines;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -32,16 +34,27 @@ public record BusSecrets(List<String> all) {
 
     /// Reads one secret from each line that is not a comment.
     public static BusSecrets read(Path file) throws IOException {
-        return parse(SmallFile.lines(file), file.toString());
+        return parse(SecretLines.read(file).all(), file.toString());
     }
 
-    /// @param source names the lines in an error
-    public static BusSecrets parse(List<String> given, String source) throws IOException {
-        List<String> lines = given;
-        // Earlier releases took every line, so a file of nothing but such lines holds secrets.
-        if (!lines.stream().allMatch(SmallFile::isComment)) {
-            lines = lines.stream().filter(line -> !SmallFile.isComment(line)).toList();
+    /// {@return the secrets to use after [#read] has failed: the valid ones of the file, or these if it has none}
+    public BusSecrets salvage(Path file) {
+        try {
+            return parse(
+                    SecretLines.read(file).valid(all).stream()
+                            .filter(line -> line.length() >= CHARS_MIN)
+                            .sorted(Comparator.comparing(line -> !all.contains(line)))
+                            .limit(COUNT_MAX)
+                            .toList(),
+                    file.toString());
+        } catch (IOException _) {
+            // The failure of the read is reported.
+            return this;
         }
+    }
+
+    /// @param source names the secrets in an error
+    public static BusSecrets parse(List<String> lines, String source) throws IOException {
         if (lines.isEmpty()
                 || lines.size() > COUNT_MAX
                 || lines.stream().anyMatch(line -> line.length() < CHARS_MIN)) {
@@ -50,6 +63,11 @@ public record BusSecrets(List<String> all) {
                             .formatted(source, COUNT_MAX, CHARS_MIN));
         }
         return new BusSecrets(lines);
+    }
+
+    /// {@return the content of a file with these secrets}
+    public String fileText() {
+        return all.stream().map(SecretLines::lineOf).collect(Collectors.joining("\n", "", "\n"));
     }
 
     /// {@return a signature of `challenge` with each secret, followed by zeros up to

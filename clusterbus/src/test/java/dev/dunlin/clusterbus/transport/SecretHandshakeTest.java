@@ -85,12 +85,26 @@ class SecretHandshakeTest {
     }
 
     @Test
-    void givenAnEmptyOrShortSecret_whenRead_thenItIsRefused(@TempDir Path directory)
+    void givenNoSecretOrAShortOne_whenRead_thenItIsRefused(@TempDir Path directory)
             throws IOException {
-        for (String text : List.of("\n", SECRET + "\nshort\n")) {
-            Path file = Files.writeString(directory.resolve("secret"), text);
-            assertThatThrownBy(() -> BusSecrets.read(file))
-                    .hasMessageContaining("at least 16 characters");
+        Path file = directory.resolve("secret");
+        for (String text : List.of("\n", "# put the secret of the bus here\n")) {
+            Files.writeString(file, text);
+            assertThatThrownBy(() -> BusSecrets.read(file)).hasMessageContaining("only comments");
         }
+        Files.writeString(file, SECRET + "\nshort\n");
+        assertThatThrownBy(() -> BusSecrets.read(file))
+                .hasMessageContaining("at least 16 characters");
+    }
+
+    @Test
+    void givenAMistake_whenReloaded_thenARemovedSecretEndsButNeverTheLast(@TempDir Path directory)
+            throws IOException {
+        var inUse = new BusSecrets(List.of("revoked" + SECRET, SECRET));
+        Path file = Files.writeString(directory.resolve("secret"), SECRET + "\nshort\n");
+        assertThat(inUse.salvage(file).all()).containsExactly(SECRET);
+
+        Files.writeString(file, "# none\n");
+        assertThat(inUse.salvage(file)).isEqualTo(inUse);
     }
 }

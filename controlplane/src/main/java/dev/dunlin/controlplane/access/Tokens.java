@@ -3,8 +3,9 @@ package dev.dunlin.controlplane.access;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.base.file.SmallFile;
+import dev.dunlin.base.secrets.SecretLines;
 import dev.dunlin.base.text.PlainText;
+import java.io.IOException;
 import java.security.MessageDigest;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,30 +22,46 @@ public final class Tokens {
     private static final String TOKEN_RULE =
             "a token has 16 to 512 visible ASCII characters (openssl rand -hex 32 makes one)";
 
+    /// No token is accepted.
+    public static final Tokens NONE = new Tokens(List.of());
+
     private final Map<String, Caller> callers = new LinkedHashMap<>();
 
-    private Tokens() {}
+    /// What is wrong with the first entry that was left out; empty if none was.
+    private String mistake = "";
 
-    /// Throws `IllegalArgumentException` with the number of the entry that is wrong, but not its
-    /// content.
-    public static Tokens parse(List<String> lines) {
-        var tokens = new Tokens();
-        for (String line : lines) {
-            if (!line.startsWith("#")) {
-                try {
-                    tokens.add(BLANKS.split(line, -1));
-                } catch (IllegalArgumentException e) {
-                    throw new IllegalArgumentException(
+    /// Takes the entries that are right.
+    private Tokens(List<String> entries) {
+        for (int index = 0; index < entries.size(); index++) {
+            String entry = entries.get(index);
+            try {
+                add(BLANKS.split(entry, -1));
+            } catch (IllegalArgumentException e) {
+                if (mistake.isEmpty()) {
+                    mistake =
                             "entry "
-                                    + (tokens.callers.size() + 1)
+                                    + (index + 1)
                                     + ": "
                                     + e.getMessage()
-                                    + PlainText.invisibleIn(line),
-                            e);
+                                    + PlainText.invisibleIn(entry);
                 }
             }
         }
+    }
+
+    /// Throws `IllegalArgumentException` if there is no entry, or with the number of the entry that is wrong, but not its content.
+    public static Tokens parse(SecretLines lines) {
+        var tokens = valid(lines);
+        require(tokens.mistake.isEmpty(), tokens.mistake);
+        require(
+                !tokens.callers.isEmpty(),
+                "it is empty or has only comments; add a line ROLE NAME TOKEN");
         return tokens;
+    }
+
+    /// {@return the entries that are right, which may be none}
+    public static Tokens valid(SecretLines lines) {
+        return new Tokens(lines.entries());
     }
 
     private void add(String[] words) {
@@ -66,20 +83,16 @@ public final class Tokens {
     /// {@return the token that a client sends: the only word of `lines` beside comments, or the first token if they
     /// are a token file}
     ///
-    /// Throws `IllegalArgumentException` when they are neither.
-    public static String toSend(List<String> lines) {
-        String text =
-                String.join(
-                                "\n",
-                                lines.stream().filter(line -> !SmallFile.isComment(line)).toList())
-                        .strip();
-        if (!BLANKS.matcher(text).find()) {
-            require(TOKEN.matcher(text).matches(), TOKEN_RULE + PlainText.invisibleIn(text));
-            return text;
+    /// Throws `IllegalArgumentException` or [IOException] when they are neither.
+    public static String toSend(SecretLines lines) throws IOException {
+        if (lines.entries().stream().anyMatch(BLANKS.asPredicate())) {
+            return parse(lines).first().orElseThrow();
         }
-        return parse(lines)
-                .first()
-                .orElseThrow(() -> new IllegalArgumentException("it holds no token"));
+        List<String> words = lines.all();
+        require(words.size() == 1, "it has several tokens; keep one");
+        String token = words.getFirst();
+        require(TOKEN.matcher(token).matches(), TOKEN_RULE + PlainText.invisibleIn(token));
+        return token;
     }
 
     Optional<String> first() {

@@ -20,7 +20,7 @@ public final class SecretMetrics {
             @Nullable Supplier<TlsMaterial> nodes) {
         gauges.single(
                 "files_unusable",
-                "Passwords, tokens or certificates whose files are broken, so that older ones are in use.",
+                "Passwords, tokens or certificates whose files are broken, so that older ones or only the valid lines are in use.",
                 renewals::unusable);
         gauges.series(
                 "certificate_expiry_timestamp_seconds",

@@ -28,7 +28,9 @@ public final class Renewals implements AutoCloseable {
     public <T> Supplier<T> watch(String what, Renewal.Source<T> source) throws IOException {
         T first = source.load();
         var newest = new AtomicReference<>(first);
-        var renewal = new Renewal<>(what, () -> load(what, source), first);
+        var renewal =
+                new Renewal<>(
+                        what, Renewal.Source.of(() -> load(what, source), source::salvage), first);
         var _ =
                 timer.scheduleWithFixedDelay(
                         () -> renewal.check().ifPresent(newest::set), 1, 1, TimeUnit.SECONDS);

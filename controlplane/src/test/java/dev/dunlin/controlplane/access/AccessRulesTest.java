@@ -4,12 +4,19 @@ package dev.dunlin.controlplane.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.base.secrets.SecretLines;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class AccessRulesTest {
     private static final String TOKEN = "planted-0123456789";
-    private static final List<String> FILE = List.of("# who may call", "operator\tbob  " + TOKEN);
+    private static final String BOB = "operator\tbob  " + TOKEN;
+    private static final SecretLines FILE = lines("# who may call", "#admins", BOB);
+
+    private static SecretLines lines(String... lines) {
+        return new SecretLines("tokens", String.join("\n", lines));
+    }
 
     @Test
     void givenNoToken_whenCalling_thenTheRoleFollowsFromHowItWasStarted() {
@@ -40,16 +47,23 @@ class AccessRulesTest {
                         "admin eve planted",
                         "admin e\"e x" + TOKEN,
                         "admin eve " + TOKEN)) {
-            assertThatThrownBy(() -> Tokens.parse(List.of(FILE.getLast(), line)))
+            assertThatThrownBy(() -> Tokens.parse(lines(BOB, line)))
                     .hasMessageStartingWith("entry 2: ")
                     .hasMessageNotContaining("planted");
         }
     }
 
     @Test
-    void givenATokenAloneOrATokenFile_whenAClientReadsIt_thenItSendsTheToken() {
-        assertThat(Tokens.toSend(List.of(TOKEN + "\n"))).isEqualTo(TOKEN);
+    void givenATokenAloneOrATokenFile_whenAClientReadsIt_thenItSendsTheToken() throws IOException {
+        assertThat(Tokens.toSend(lines(TOKEN + "\n"))).isEqualTo(TOKEN);
         assertThat(Tokens.toSend(FILE)).isEqualTo(TOKEN);
-        assertThatThrownBy(() -> Tokens.toSend(List.of())).hasMessageContaining("16 to 512");
+        assertThatThrownBy(() -> Tokens.toSend(lines("short"))).hasMessageContaining("16 to 512");
+        assertThatThrownBy(() -> Tokens.toSend(lines())).hasMessageContaining("is empty");
+    }
+
+    @Test
+    void givenOnlyComments_whenParsed_thenTheFileIsRefused() {
+        assertThatThrownBy(() -> Tokens.parse(lines("# nobody", "#" + BOB)))
+                .hasMessageContaining("only comments");
     }
 }

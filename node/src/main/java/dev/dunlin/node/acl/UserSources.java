@@ -223,17 +223,17 @@ public final class UserSources {
         declared();
     }
 
-    /// Takes the lines of `requirepass-file`.
+    /// Takes the passwords of `requirepass-file`.
     public void filePasswords(List<String> passwords) {
         filePasswords = passwords;
         users.defaultPasswords(passwords());
     }
 
     private List<String> passwords() {
-        String password =
-                new String(settings.get(Directives.REQUIRE_PASS).getBytes(UTF_8), ISO_8859_1);
-        return Stream.concat(Stream.of(password), filePasswords.stream())
+        return Stream.concat(
+                        Stream.of(settings.get(Directives.REQUIRE_PASS)), filePasswords.stream())
                 .filter(each -> !each.isEmpty())
+                .map(each -> new String(each.getBytes(UTF_8), ISO_8859_1))
                 .toList();
     }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.base.file.AtomicFile;
 import dev.dunlin.base.file.SmallFile;
+import dev.dunlin.base.secrets.SecretLines;
 import dev.dunlin.base.text.PlainText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,7 +13,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.List;
 
 /// Reads and replaces a node's small files. A text has one character for each byte.
 public final class TextFiles {
@@ -50,16 +50,9 @@ public final class TextFiles {
         }
     }
 
-    /// {@return the passwords in a text, one for each line; throws if there is none, or if it is not UTF-8}
-    public static List<String> passwords(String text) throws IOException {
-        // Clients and other nodes send UTF-8.
-        var _ = PlainText.decode(text);
-        List<String> lines =
-                text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
-        if (lines.isEmpty()) {
-            throw new IOException("the file has no password in it");
-        }
-        return lines;
+    /// {@return the lines of the text of a password file} Its secrets are decoded, unlike that text.
+    public static SecretLines passwords(String text) {
+        return new SecretLines("the file", PlainText.shown(text));
     }
 
     /// Replaces a file, at once or not at all. It keeps its permissions, because it may hold passwords; a new one is for its owner alone.

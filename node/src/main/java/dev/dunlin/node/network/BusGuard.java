@@ -6,6 +6,7 @@ import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.LinkRefusal;
 import dev.dunlin.base.config.StoredBusSecret;
 import dev.dunlin.base.file.AtomicFile;
+import dev.dunlin.base.secrets.Renewal;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.transport.BusSecrets;
 import dev.dunlin.clusterbus.transport.LinkGuard;
@@ -94,7 +95,8 @@ public final class BusGuard implements LinkGuard {
         if (file == null) {
             secrets.clear();
         } else {
-            secrets.watch(() -> BusSecrets.read(file));
+            secrets.watch(
+                    Renewal.Source.of(() -> BusSecrets.read(file), inUse -> inUse.salvage(file)));
         }
     }
 
@@ -194,7 +196,7 @@ public final class BusGuard implements LinkGuard {
     public void store(String fileName, BusSecrets given) throws IOException {
         AtomicFile.replace(
                 Path.of(settings.get(Directives.DIR), fileName),
-                (String.join("\n", given.all()) + "\n").getBytes(StandardCharsets.UTF_8));
+                given.fileText().getBytes(StandardCharsets.UTF_8));
         if (storedSecrets(fileName) != null) {
             load();
         }

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.restart;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.dunlin.node.acl.Catalog;
 import dev.dunlin.node.acl.UserSources;
 import dev.dunlin.node.acl.Users;
@@ -41,10 +38,7 @@ record NextStart(Settings settings, Users users, LinkSecurity security) {
         NetworkDirectives.offerStandaloneDatabases(settings);
         passwords(settings, AccessDirectives.MASTER_AUTH_FILE).stream()
                 .findFirst()
-                .ifPresent(bytes ->
-                        settings.set(
-                                Directives.MASTER_AUTH,
-                                new String(bytes.getBytes(ISO_8859_1), UTF_8)));
+                .ifPresent(password -> settings.set(Directives.MASTER_AUTH, password));
         var users =
                 new Users(
                         commands,
@@ -67,7 +61,7 @@ record NextStart(Settings settings, Users users, LinkSecurity security) {
         try {
             return settings.get(file).isEmpty()
                     ? List.of()
-                    : TextFiles.passwords(TextFiles.readEdited(settings.path(file)));
+                    : TextFiles.passwords(TextFiles.readEdited(settings.path(file))).all();
         } catch (IOException e) {
             throw new IOException(file.name() + ": " + e.getMessage(), e);
         }

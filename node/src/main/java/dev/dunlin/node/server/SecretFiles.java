@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.base.secrets.SecretLines;
 import dev.dunlin.base.text.PlainText;
 import dev.dunlin.node.acl.UserSources;
 import dev.dunlin.node.config.AccessDirectives;
@@ -19,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Reads the files with passwords and users at the start, and again twice a second, so that they can be renewed without a restart. A file that
-/// has become unusable changes nothing, and the log says so once.
+/// has become unusable changes nothing, and the log says so once. The valid lines of `requirepass-file` count even then.
 ///
 /// Thread: owned by the node's loop; after the start, files are read in the background.
 final class SecretFiles {
@@ -35,6 +36,9 @@ final class SecretFiles {
     private final Settings settings;
     private final Executor background;
 
+    /// The passwords of `requirepass-file` that are in use.
+    private List<String> required = List.of();
+
     SecretFiles(NodeLoop loop, Settings settings, Executor background) {
         this.loop = loop;
         this.settings = settings;
@@ -46,17 +50,15 @@ final class SecretFiles {
     /// @throws IOException when the users or a password cannot be read; the node must not start without them
     void start(UserSources users) throws IOException {
         List<SecretFile> files = new ArrayList<>();
-        open(
-                        AccessDirectives.REQUIRE_PASS_FILE,
-                        text ->
-                                users.filePasswords(
-                                        passwords(AccessDirectives.REQUIRE_PASS_FILE, text)))
+        open(AccessDirectives.REQUIRE_PASS_FILE, text -> requirePass(users, text))
                 .ifPresent(files::add);
         open(
                         AccessDirectives.MASTER_AUTH_FILE,
                         text ->
                                 masterAuth(
-                                        passwords(AccessDirectives.MASTER_AUTH_FILE, text)
+                                        passwords(
+                                                        AccessDirectives.MASTER_AUTH_FILE,
+                                                        TextFiles.passwords(text))
                                                 .getFirst()))
                 .ifPresent(files::add);
         open(AccessDirectives.ACL_FILE, users::load)
@@ -82,15 +84,22 @@ final class SecretFiles {
         }
     }
 
-    private static List<String> passwords(Setting<String> directive, String text)
-            throws IOException {
-        List<String> lines = TextFiles.passwords(text);
-        if (lines.stream().anyMatch(line -> line.startsWith("#"))) {
-            LOG.warn(
-                    "a line of {} begins with #, and is a password like any other line; remove it if it is meant as a comment",
-                    directive.name());
+    private void requirePass(UserSources users, String text) throws IOException {
+        SecretLines lines = TextFiles.passwords(text);
+        List<String> valid = lines.valid(required);
+        // An empty list would mean that no password is needed.
+        if (!valid.isEmpty()) {
+            required = valid;
+            users.filePasswords(valid);
         }
-        if (!PlainText.invisibleIn(PlainText.shown(String.join(" ", lines))).isEmpty()) {
+        var _ = passwords(AccessDirectives.REQUIRE_PASS_FILE, lines);
+    }
+
+    private static List<String> passwords(Setting<String> directive, SecretLines file)
+            throws IOException {
+        List<String> lines = file.all();
+        file.warning().ifPresent(warning -> LOG.warn("{}: {}", directive.name(), warning));
+        if (!PlainText.invisibleIn(String.join(" ", lines)).isEmpty()) {
             LOG.warn(
                     "a password in {} contains an invisible character, such as a non-breaking space, which clients must send too",
                     directive.name());
@@ -98,14 +107,14 @@ final class SecretFiles {
         return lines;
     }
 
-    private void masterAuth(String bytes) throws IOException {
+    private void masterAuth(String password) throws IOException {
         try {
             settings.change(
                     List.of(
                             new Settings.Change(
                                     Directives.MASTER_AUTH,
                                     Directives.MASTER_AUTH.name(),
-                                    PlainText.decode(bytes))));
+                                    password)));
         } catch (Settings.RefusedException e) {
             throw new IOException(e.reason(), e);
         }
@@ -168,7 +177,7 @@ final class SecretFiles {
             if (!problem.equals(reason)) {
                 problem = reason;
                 LOG.warn(
-                        "cannot reload a secret file, keeping its previous content file={} reason=\"{}\"",
+                        "cannot reload a secret file completely file={} reason=\"{}\"",
                         path,
                         reason);
             }

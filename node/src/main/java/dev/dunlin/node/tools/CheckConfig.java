@@ -98,7 +98,7 @@ public final class CheckConfig {
             try {
                 String text = TextFiles.readEdited(file);
                 if (passwordFiles.contains(directive)) {
-                    var _ = TextFiles.passwords(text);
+                    var _ = TextFiles.passwords(text).all();
                 } else if (directive.equals(NetworkDirectives.CLUSTER_BUS_SECRET_FILE)) {
                     var _ = BusSecrets.read(file);
                 }

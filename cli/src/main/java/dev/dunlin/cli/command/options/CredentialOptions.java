@@ -2,7 +2,7 @@
 package dev.dunlin.cli.command.options;
 
 import dev.dunlin.base.cluster.Hosts;
-import dev.dunlin.base.file.SmallFile;
+import dev.dunlin.base.secrets.SecretLines;
 import dev.dunlin.base.secrets.TlsFiles;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ClientCredentials;
@@ -10,7 +10,6 @@ import dev.dunlin.cli.base.Environment;
 import dev.dunlin.controlplane.access.Tokens;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -114,7 +113,8 @@ public final class CredentialOptions {
             return "";
         }
         try {
-            return Tokens.toSend(file == null ? List.of(variable) : SmallFile.lines(file));
+            return Tokens.toSend(
+                    file == null ? new SecretLines("it", variable) : SecretLines.read(file));
         } catch (IOException | IllegalArgumentException e) {
             throw CliException.usage(
                     "there is no token in "

@@ -74,7 +74,7 @@ public final class PasswordOptions {
         } catch (IOException e) {
             throw CliException.usage(
                     String.valueOf(e.getMessage()),
-                    "clusterctl COMMAND --password-file FILE (its first line is the password)");
+                    "clusterctl COMMAND --password-file FILE (with the password on a line of its own)");
         }
     }
 

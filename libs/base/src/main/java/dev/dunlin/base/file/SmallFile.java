@@ -31,6 +31,11 @@ public final class SmallFile {
 
     /// Same as [#lines(Path)], for a file that need not be UTF-8.
     public static List<String> lines(Path file, Decoder decoder) throws IOException {
+        return stripped(text(file, decoder)).stream().filter(line -> !line.isEmpty()).toList();
+    }
+
+    /// {@return the whole text} Errors are those of [#lines(Path)].
+    public static String text(Path file, Decoder decoder) throws IOException {
         // Opening a pipe could take for ever.
         if (!Files.isRegularFile(file)) {
             throw new IOException("cannot read " + file + ": no such file");
@@ -44,22 +49,16 @@ public final class SmallFile {
         if (bytes.length > BYTES_MAX) {
             throw new IOException("cannot read " + file + ": it is larger than 4 MiB");
         }
-        String text;
         try {
-            text = decoder.decode(bytes);
+            return decoder.decode(bytes);
         } catch (IOException e) {
             throw new IOException("cannot read " + file + ": " + e.getMessage(), e);
         }
-        // Files that were concatenated have a byte order mark each.
-        return text.replace("\uFEFF", "")
-                .lines()
-                .map(String::strip)
-                .filter(line -> !line.isEmpty())
-                .toList();
     }
 
-    /// {@return whether a line in a file of secrets is a comment} A secret may begin with `#` too, but then no space follows.
-    public static boolean isComment(String line) {
-        return line.matches("#+(\\s.*)?");
+    /// {@return all lines of a text, without leading and trailing whitespace}
+    public static List<String> stripped(String text) {
+        // Files that were concatenated have a byte order mark each.
+        return text.replace("\uFEFF", "").lines().map(String::strip).toList();
     }
 }

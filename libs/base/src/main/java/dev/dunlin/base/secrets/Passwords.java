@@ -8,7 +8,6 @@ import dev.dunlin.base.file.SmallFile;
 import dev.dunlin.base.text.PlainText;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -24,31 +23,21 @@ public record Passwords(List<String> all) {
     }
 
     /// {@return the passwords of a file that has one a line}
-    ///
-    /// A comment is never preferred to a password, so comments come last. They are still tried, because a node accepts every line of its file.
     public static Passwords read(Path file) throws IOException {
-        return of(file, SmallFile.lines(file));
+        return readNew(file, _ -> {});
     }
 
-    private static Passwords of(Path file, List<String> lines) throws IOException {
-        if (lines.isEmpty() || lines.size() > COUNT_MAX) {
-            throw new IOException(file + " must hold 1 to " + COUNT_MAX + " passwords, one a line");
-        }
-        return new Passwords(
-                lines.stream().sorted(Comparator.comparing(SmallFile::isComment)).toList());
-    }
-
-    /// {@return the passwords of a file, for a cluster that is to get them} A comment never becomes a password.
+    /// {@return the passwords of a file, for a cluster that is to get them}
     ///
     /// @param notes gets a line if the file may be meant otherwise than it is read
     public static Passwords readNew(Path file, Consumer<String> notes) throws IOException {
-        return read(file).withoutComments(file, notes);
+        return of(file, SecretLines.read(file), notes);
     }
 
     /// Same as [#readNew], for a user. The manual promises that this file may also be UTF-16 with a byte order mark.
     public static Passwords readOfUser(Path file, Consumer<String> notes) throws IOException {
-        return of(file, SmallFile.lines(file, Passwords::decodeOfUser))
-                .withoutComments(file, notes);
+        String text = SmallFile.text(file, Passwords::decodeOfUser);
+        return of(file, new SecretLines(file.toString(), text), notes);
     }
 
     private static String decodeOfUser(byte[] bytes) throws IOException {
@@ -57,22 +46,15 @@ public record Passwords(List<String> all) {
                 PlainText.raw(marked ? new String(bytes, UTF_16).getBytes(UTF_8) : bytes));
     }
 
-    private Passwords withoutComments(Path file, Consumer<String> notes) throws IOException {
-        List<String> passwords = all.stream().filter(line -> !SmallFile.isComment(line)).toList();
-        if (passwords.isEmpty()) {
-            throw new IOException(file + " has only comments, which begin with # and a space");
+    private static Passwords of(Path file, SecretLines lines, Consumer<String> notes)
+            throws IOException {
+        List<String> passwords = lines.all();
+        if (passwords.size() > COUNT_MAX) {
+            throw new IOException(file + " must hold 1 to " + COUNT_MAX + " passwords, one a line");
         }
-        if (passwords.size() < all.size()) {
-            notes.accept(
-                    "note: the lines of "
-                            + file
-                            + " that begin with # and a space are comments, not passwords");
-        }
-        if (passwords.stream().anyMatch(line -> line.startsWith("#"))) {
-            notes.accept(
-                    "warning: a line of "
-                            + file
-                            + " begins with #, and is a password; if it is meant as a comment, put a space after the #");
+        lines.warning().ifPresent(warning -> notes.accept("warning: " + warning));
+        if (lines.hasComments()) {
+            notes.accept("note: some lines of " + file + " are comments, not passwords");
         }
         return new Passwords(passwords);
     }

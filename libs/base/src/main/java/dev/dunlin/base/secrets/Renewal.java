@@ -3,12 +3,13 @@ package dev.dunlin.base.secrets;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Notices when files with certificates or secrets have changed. Files that cannot be used, for
-/// example because only one of two has been replaced so far, change nothing; each such problem is
-/// logged once.
+/// example because only one of two has been replaced so far, change nothing, unless their
+/// source can [salvage][Source#salvage] a part. Each such problem is logged once.
 ///
 /// Thread: one at a time, which may wait for the disk.
 ///
@@ -20,6 +21,26 @@ public final class Renewal<T> {
     @FunctionalInterface
     public interface Source<T> {
         T load() throws IOException;
+
+        /// {@return what is to be used after [#load] has failed} A file that grants access must not keep a removed secret valid.
+        default T salvage(T inUse) {
+            return inUse;
+        }
+
+        /// {@return a source with both functions}
+        static <T> Source<T> of(Source<T> source, UnaryOperator<T> salvage) {
+            return new Source<>() {
+                @Override
+                public T load() throws IOException {
+                    return source.load();
+                }
+
+                @Override
+                public T salvage(T inUse) {
+                    return salvage.apply(inUse);
+                }
+            };
+        }
     }
 
     private final String what;
@@ -49,21 +70,31 @@ public final class Renewal<T> {
     ///
     /// @return the content of the files, if it is new and valid
     public Optional<T> check() {
+        T found;
         try {
-            T found = source.load();
+            found = source.load();
             problem = "";
-            if (!found.equals(current)) {
-                current = found;
-                LOG.info("{} renewed {}", what, found);
-                return Optional.of(found);
-            }
         } catch (IOException e) {
             String reason = String.valueOf(e.getMessage());
+            found = source.salvage(current);
             if (!reason.equals(problem)) {
                 problem = reason;
-                LOG.warn("{} not renewed, the old ones stay in use reason=\"{}\"", what, reason);
+                if (found.equals(current)) {
+                    LOG.warn(
+                            "{} not renewed, the old ones stay in use reason=\"{}\"", what, reason);
+                } else {
+                    LOG.warn(
+                            "{} have a mistake, only the valid ones are in use reason=\"{}\"",
+                            what,
+                            reason);
+                }
             }
         }
-        return Optional.empty();
+        if (found.equals(current)) {
+            return Optional.empty();
+        }
+        current = found;
+        LOG.info("{} renewed {}", what, found);
+        return Optional.of(found);
     }
 }

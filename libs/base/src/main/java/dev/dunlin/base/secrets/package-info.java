@@ -2,6 +2,7 @@
 /// Certificates, keys and passwords in files.
 ///
 /// Read [TlsFiles] first, which names the files; then [TlsMaterial], their content; then [Renewal], which detects changed files.
+/// [SecretLines] decides which lines of a file are passwords or tokens.
 @NullMarked
 package dev.dunlin.base.secrets;
 

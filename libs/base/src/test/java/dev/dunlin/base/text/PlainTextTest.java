@@ -23,11 +23,10 @@ class PlainTextTest {
 
     /// A shell's `$(cat file)` drops the last LF of a file, and leaves its CR.
     @Test
-    void givenAMarkAndCrsThatHideNothing_whenRead_thenThePasswordsComeBeforeTheComment()
-            throws IOException {
+    void givenAMarkAndCrsThatHideNothing_whenRead_thenOnlyThePasswordsCount() throws IOException {
         Path file = file("\uFEFF# ours\r\ngeh\u00e9im\r\r\nold\r".getBytes(UTF_8));
 
-        assertThat(Passwords.read(file).all()).containsExactly("geh\u00e9im", "old", "# ours");
+        assertThat(Passwords.read(file).all()).containsExactly("geh\u00e9im", "old");
     }
 
     @Test

@@ -140,6 +140,9 @@ class UserFilesTest {
     @CsvSource({
         "aclfile missing, No such file",
         "requirepass-file empty, no password",
+        "requirepass-file comments, only comments",
+        "masterauth-file comments, only comments",
+        "requirepass-file unclear, line 1 may be a comment",
         "user ann >hidden +nosuch, +nosuch",
         "user ann hidden, Syntax error",
         "user ann;user ann, Duplicate",
@@ -151,6 +154,8 @@ class UserFilesTest {
     void givenALockThatCannotBeSet_whenTheNodeStarts_thenItRefuses(String lines, String reason)
             throws Exception {
         write("empty", "");
+        write("comments", "# hidden\n");
+        write("unclear", "#hidden\nsecret\n");
 
         assertThatThrownBy(() -> start(lines.replace(';', '\n')))
                 .hasMessageContaining(reason)
@@ -170,9 +175,32 @@ class UserFilesTest {
     }
 
     @Test
-    void givenAPasswordLineLikeAComment_whenTheNodeStarts_thenItWarnsAndAcceptsIt()
+    void givenCommentsInThePasswordFiles_whenTheNodeStarts_thenOnlyThePasswordCounts()
             throws Exception {
         write("password", "# rotated in March\nsecret\n");
+        try (Node node = start("requirepass-file password\nmasterauth-file password")) {
+            assertThat(ask(node, "AUTH", "# rotated in March")).startsWith("-WRONGPASS");
+            assertThat(as(node.port(), "default", "secret", "CONFIG", "GET", "masterauth"))
+                    .contains("secret");
+        }
+    }
+
+    @Test
+    void givenAPasswordThatIsCommentedOut_whenTheFileIsReloaded_thenNeitherFormLogsIn()
+            throws Exception {
+        write("password", "old\nnew\n");
+        try (Node node = start("requirepass-file password")) {
+            write("password", "#old\nnew\n");
+
+            Await.until("it is revoked", () -> ask(node, "AUTH", "old").startsWith("-WRONGPASS"));
+            assertThat(ask(node, "AUTH", "#old")).startsWith("-WRONGPASS");
+            assertThat(ask(node, "AUTH", "new")).isEqualTo("+OK");
+        }
+    }
+
+    @Test
+    void givenOnlyACommentIsLeft_whenTheFileIsReloaded_thenThePasswordStays() throws Exception {
+        write("password", "#secret\n");
         try (var node =
                 new ServerProcess(
                         Kind.DUNLIN,
@@ -182,11 +210,11 @@ class UserFilesTest {
                         "--requirepass-file",
                         dir.resolve("password"))) {
             Await.until("it is ready", () -> node.log().contains("ready port"));
+            write("password", "# rotated in March\n");
+            Await.until("it is refused", () -> node.log().contains("only comments"));
 
-            assertThat(node.log())
-                    .contains("requirepass-file begins with #")
-                    .doesNotContain("March");
-            assertThat(as(node.port(), "default", "# rotated in March", "PING")).isEqualTo("+PONG");
+            assertThat(node.log()).contains("begins with #").doesNotContain("March");
+            assertThat(as(node.port(), "default", "#secret", "PING")).isEqualTo("+PONG");
         }
     }
 
