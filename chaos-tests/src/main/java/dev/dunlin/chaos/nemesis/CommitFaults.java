@@ -136,6 +136,24 @@ final class CommitFaults {
                 });
     }
 
+    /// The replicas get the first of two writes of a key. It needs no network faults.
+    static Fault secondWrite(FaultContext context) {
+        var shard = new CommitFaults(context);
+        List<ChaosNode> held = shard.allBut(List.of(shard.primary));
+        String tag = context.busyTagOf(shard.primary);
+        Removal removal =
+                context.random.nextBoolean() && context.isDurable() ? Removal.KILL : Removal.PAUSE;
+        return shard.fault(
+                "hold back the second write of a key, read it, then "
+                        + shard.describe(removal, held),
+                () -> {
+                    try (var writes = new SecondWrite(context, shard.primary, held, tag)) {
+                        writes.play(() -> shard.takeAway(List.of(shard.primary), removal));
+                        Takeover.await(context, held);
+                    }
+                });
+    }
+
     private Fault pair(List<ChaosNode> held, String what, Runnable holdBack) {
         Removal removal = removal();
         long windowMs = partOfLag(0.3, 0.6);

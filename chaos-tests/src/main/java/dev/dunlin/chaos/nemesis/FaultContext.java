@@ -30,7 +30,7 @@ public final class FaultContext {
 
     private final Reservations reservations;
     private final ScheduledFault scheduled;
-    private final List<Integer> busySlots;
+    private final List<String> busyTags;
     private final Deadline end;
     private final List<String> reserved = new ArrayList<>();
     private long holdMs;
@@ -41,7 +41,7 @@ public final class FaultContext {
             Nemesis nemesis,
             Reservations reservations,
             ScheduledFault scheduled,
-            List<Integer> busySlots,
+            List<String> busyTags,
             Deadline end) {
         this.admin = admin;
         this.nemesis = nemesis;
@@ -50,7 +50,7 @@ public final class FaultContext {
         this.shard = random.nextInt(cluster.settings().primaries());
         this.reservations = reservations;
         this.scheduled = scheduled;
-        this.busySlots = busySlots;
+        this.busyTags = busyTags;
         this.end = end;
         this.holdMs = scheduled.durationMs();
     }
@@ -64,7 +64,16 @@ public final class FaultContext {
     }
 
     int busySlot() {
-        return busySlots.isEmpty() ? random.nextInt(HashSlot.COUNT) : pick(busySlots);
+        return busyTags.isEmpty() ? random.nextInt(HashSlot.COUNT) : HashSlot.of(pick(busyTags));
+    }
+
+    /// {@return the hash tag of a slot with traffic that this node serves}
+    String busyTagOf(ChaosNode node) {
+        return busyTags.stream()
+                .filter(tag -> admin.invoke(node, "EXISTS", tag).isOk())
+                .findFirst()
+                .orElseThrow(() ->
+                        new NotInjectedException(node.name() + " serves no slot with traffic"));
     }
 
     /// {@return the shard's primary; its first member while it has none}

@@ -19,7 +19,7 @@ public final class FaultPlayer {
 
     private final Nemesis nemesis;
     private final Admin admin;
-    private final List<Integer> busySlots;
+    private final List<String> busyTags;
     private final Deadline end;
     private final Reservations reservations = new Reservations();
     private final Queue<String> problems = new ConcurrentLinkedQueue<>();
@@ -29,26 +29,26 @@ public final class FaultPlayer {
             Cluster cluster,
             Operator operator,
             Nemesis nemesis,
-            List<Integer> busySlots,
+            List<String> busyTags,
             Duration length) {
         this.nemesis = nemesis;
-        this.busySlots = busySlots;
+        this.busyTags = busyTags;
         this.end = Deadline.in(length.toMillis());
         this.admin = new Admin(cluster, operator, end.plus(HEAL_MS));
     }
 
     /// Returns when `length` is over and all faults are healed.
     ///
-    /// @param busySlots slots with traffic, which migrations prefer
+    /// @param busyTags the hash tags, with braces, of the slots with traffic, which migrations prefer
     /// @return the faults that could not be healed, each with the reason
     public static List<String> play(
             Cluster cluster,
             Operator operator,
             Nemesis nemesis,
             List<ScheduledFault> faults,
-            List<Integer> busySlots,
+            List<String> busyTags,
             Duration length) {
-        return new FaultPlayer(cluster, operator, nemesis, busySlots, length).playAll(faults);
+        return new FaultPlayer(cluster, operator, nemesis, busyTags, length).playAll(faults);
     }
 
     private List<String> playAll(List<ScheduledFault> faults) {
@@ -75,7 +75,7 @@ public final class FaultPlayer {
     }
 
     private void playOne(ScheduledFault scheduled) {
-        var context = new FaultContext(admin, nemesis, reservations, scheduled, busySlots, end);
+        var context = new FaultContext(admin, nemesis, reservations, scheduled, busyTags, end);
         String subject = "-";
         try {
             Fault fault = prepare(scheduled, context);

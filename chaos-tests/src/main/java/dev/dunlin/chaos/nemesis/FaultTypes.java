@@ -58,6 +58,7 @@ public final class FaultTypes {
         type("commit-keepers",         "commit",     "cut a primary off, and disconnect its replicas",          CommitFaults::keepers, PARTITION),
         type("commit-dropped",         "commit",     "take the primary away after it has dropped a replica",    CommitFaults::dropped, PARTITION, KILL, RESTART, PAUSE),
         type("commit-joining",         "commit",     "take the primary away while a replica joins",             CommitFaults::joining, PARTITION, KILL, RESTART, PAUSE),
+        type("commit-second-write",    "commit",     "commit a write, lose the next, and read their key",       CommitFaults::secondWrite, KILL, RESTART, PAUSE),
         type("endure-two-nodes",       "endure",     "take two nodes away; all shards must serve",              EnduranceFaults::twoNodes, KILL, RESTART, PAUSE),
             type("endure-stutter",         "endure",     "stop a replica again and again; it must be dropped",      EnduranceFaults::stutter, PAUSE),
             type("endure-all-disks",       "endure",     "stall all disks; no primary may be replaced",             EnduranceFaults::allDisks, DISK),

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.nemesis;
 
+import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
+import dev.dunlin.chaos.cluster.NodeProbe;
 import dev.dunlin.chaos.history.Event;
 import dev.dunlin.chaos.history.Recorder;
+import dev.dunlin.chaos.traffic.JudgedClient;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,6 +31,8 @@ public final class Nemesis {
 
     private final AtomicInteger ended = new AtomicInteger();
     private final Map<Fault, Integer> active = Collections.synchronizedMap(new LinkedHashMap<>());
+
+    private final List<String> keys = new ArrayList<>();
 
     public Nemesis(Recorder recorder) {
         this.recorder = recorder;
@@ -109,6 +115,21 @@ public final class Nemesis {
         int then = begun.get();
         boolean only = then - ended.get() == 1;
         return () -> only && begun.get() == then;
+    }
+
+    /// {@return the registers that faults have written themselves, and that must be read at the end}
+    public synchronized List<String> keys() {
+        return List.copyOf(keys);
+    }
+
+    synchronized String newKey(String tag) {
+        keys.add(tag + recorder.id() + ":fault:" + keys.size());
+        return keys.getLast();
+    }
+
+    /// {@return a client for a fault's own operations, which are judged like those of a workload}
+    JudgedClient client(Cluster cluster, ChaosNode node, Duration timeout) {
+        return new JudgedClient(cluster, recorder, node, NodeProbe.GROUP, timeout);
     }
 
     /// Records what a fault has seen of a node.

@@ -8,6 +8,7 @@ import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.NodeLine;
 import dev.dunlin.chaos.cluster.NodeProbe;
 import dev.dunlin.chaos.history.Event;
+import dev.dunlin.chaos.nemesis.SecondWrite;
 import dev.dunlin.chaos.traffic.Answer;
 import dev.dunlin.chaos.traffic.JudgedClient;
 import dev.dunlin.chaos.traffic.Request;
@@ -37,6 +38,14 @@ final class FinalState {
         run.recorder().history().operations().stream()
                 .filter(each -> each.position() != Event.NO_ENTRY)
                 .forEach(each -> tags.add(each.tag()));
+    }
+
+    void readKeysOfFaults() {
+        for (String key : run.nemesis().keys()) {
+            try (var reader = new FinalReader(run, key.substring(0, key.indexOf('}') + 1))) {
+                reader.send(SecondWrite.read(key));
+            }
+        }
     }
 
     /// Reads the journal of every slot that was used into the history.

@@ -122,6 +122,7 @@ public final class Runner {
             recorder.observe(Event.FINAL_READS, "all", null, unsettled.orElse(null));
             plan.experiment().workloads().forEach(workload -> workload.readBack(run));
             var state = new FinalState(run);
+            state.readKeysOfFaults();
             state.readJournals();
             boolean settled = clustered && unsettled.isEmpty();
             if (settled) {

@@ -58,13 +58,7 @@ public final class MixedFaults implements Schedule {
         }
         try (var operator = new Operator(run.cluster(), expected, length, run.plan().dir())) {
             unhealed =
-                    FaultPlayer.play(
-                            run.cluster(),
-                            operator,
-                            run.nemesis(),
-                            faults,
-                            tags.stream().map(RunContext::slotOf).toList(),
-                            length);
+                    FaultPlayer.play(run.cluster(), operator, run.nemesis(), faults, tags, length);
             succeeded = operator.succeeded();
         }
     }
