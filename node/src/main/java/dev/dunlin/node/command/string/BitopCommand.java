@@ -42,15 +42,13 @@ final class BitopCommand {
         int[] refs = new int[count];
         int[] lengths = new int[count];
         int bytes = 0;
-        long allBytes = 0;
         for (int i = 0; i < count; i++) {
             refs[i] = ctx.readString(args, i + 3);
             lengths[i] =
                     refs[i] == CommandContext.MISSING ? 0 : Entry.valueBytes(ctx.entry(refs[i]));
             bytes = Math.max(bytes, lengths[i]);
-            allBytes += lengths[i];
         }
-        WorkLimit.requireBytes(ctx, (double) allBytes);
+        WorkLimit.requireBytes(ctx, (double) BitOperation.workBytes(lengths, bytes));
         if (bytes == 0) {
             deleteTarget(ctx, args);
         } else {

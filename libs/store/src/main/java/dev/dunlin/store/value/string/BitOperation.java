@@ -24,6 +24,7 @@ public enum BitOperation {
     ONE(Gate.XOR, Gate.XOR, Gate.RIGHT);
 
     private static final int BLOCK_WORDS = 512;
+    private static final int BLOCK_BYTES = BLOCK_WORDS * Long.BYTES;
 
     /// Fewer words bypass the vector loops. The JIT would not vectorize a loop that it has seen to be short, or to have no turn.
     private static final int LOOP_WORDS_MIN = 64;
@@ -71,6 +72,17 @@ public enum BitOperation {
         this.first = first;
     }
 
+    /// {@return through how many bytes [#run] goes} A source is padded to the end of its last block.
+    ///
+    /// @param bytes length of the longest source
+    public static long workBytes(int[] lengths, int bytes) {
+        long sum = 0;
+        for (int length : lengths) {
+            sum += Math.min(bytes, Math.max(1L, Math.ceilDiv(length, BLOCK_BYTES)) * BLOCK_BYTES);
+        }
+        return sum;
+    }
+
     /// Applies the operation to the first `count` sources, and writes the result.
     ///
     /// @param sources addresses
@@ -79,19 +91,39 @@ public enum BitOperation {
     public void run(long[] sources, int[] lengths, int count, long target, int bytes) {
         long[] block = new long[Math.min(BLOCK_WORDS, Math.ceilDiv(bytes, Long.BYTES))];
         long[] seen = new long[this == ONE && count > 2 ? block.length : 0];
+        long[] leftSources = sources.clone();
+        int[] leftLengths = lengths.clone();
+        int left = count;
         for (int at = 0, step; at < bytes; at += step) {
-            step = Math.min(bytes - at, BLOCK_WORDS * Long.BYTES);
-            var parts = new Parts(sources, lengths, at, step);
-            if (seen.length > 0) {
+            step = Math.min(bytes - at, BLOCK_BYTES);
+            var parts = new Parts(leftSources, leftLengths, at, step);
+            left = dropEnded(leftSources, leftLengths, left, at);
+            if (this == ONE && left > 2) {
                 startOne(block, seen, parts);
-                for (int i = 3; i < count; i++) {
+                for (int i = 3; i < left; i++) {
                     foldOne(block, seen, parts, i);
                 }
             } else {
-                combine(block, parts, count);
+                combine(block, parts, left);
             }
             write(block, target + at, step);
         }
+    }
+
+    /// Removes the sources after the first that end before `at`, but for one: a second string of zeros changes no result.
+    ///
+    /// @return how many sources are left
+    private static int dropEnded(long[] sources, int[] lengths, int count, int at) {
+        int left = 1;
+        boolean hasEnded = false;
+        for (int i = 1; i < count; i++) {
+            if (lengths[i] > at || !hasEnded) {
+                hasEnded |= lengths[i] <= at;
+                sources[left] = sources[i];
+                lengths[left++] = lengths[i];
+            }
+        }
+        return left;
     }
 
     /// The bytes of all sources that belong to one block.

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// Operations on words, compared with operations on single bits, in blocks of exactly the right size.
 class BitmapTest {
@@ -131,6 +132,33 @@ class BitmapTest {
                     }
                     Arrays.stream(blobs).forEach(NativeBlob::close);
                 });
+    }
+
+    /// If each source were padded to the longest, this would go through 800 GB.
+    @Test
+    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void givenOneLongAndManyShortStrings_whenCombined_thenTheShortOnesCostOneBlockEach() {
+        int count = 100_000;
+        int bytes = 8 << 20;
+        byte[] content = new byte[bytes];
+        content[bytes - 1] = 7;
+        try (var longest = NativeBlob.of(content);
+                var shortest = NativeBlob.of(new byte[] {1});
+                var target = new NativeBlob(bytes)) {
+            long[] addresses = new long[count];
+            int[] lengths = new int[count];
+            Arrays.fill(addresses, shortest.address());
+            Arrays.fill(lengths, 1);
+            addresses[count / 2] = longest.address();
+            lengths[count / 2] = bytes;
+
+            BitOperation.OR.run(addresses, lengths, count, target.address(), bytes);
+
+            content[0] = 1;
+            assertThat(Arrays.mismatch(target.content(), content)).isNegative();
+            assertThat(BitOperation.workBytes(lengths, bytes))
+                    .isEqualTo(bytes + 4096L * (count - 1));
+        }
     }
 
     private static byte[] combined(BitOperation operation, byte[][] sources, int longest) {
