@@ -272,9 +272,9 @@ final class StreamTrim {
         }
         var all = new StreamDeletions(ctx, stream, rule).trimming();
         StreamCursor cursor = candidates(stream);
-        for (long seen = 0;
-                excess(stream) > 0 && (limit == 0 || seen < limit) && cursor.next();
-                seen++) {
+        // The limit counts only deletions, or entries that stay pending would use it up at every
+        // call.
+        while (excess(stream) > 0 && (limit == 0 || all.count() < limit) && cursor.next()) {
             all.deleteShown(cursor);
         }
         all.end();

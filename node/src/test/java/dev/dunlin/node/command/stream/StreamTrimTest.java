@@ -27,4 +27,22 @@ class StreamTrimTest {
                     .isEqualTo(2);
         }
     }
+
+    @Test
+    void givenMorePendingEntriesThanTheLimit_whenTrimming_thenLaterAcknowledgedOnesGo() {
+        try (var harness = new CommandHarness(false)) {
+            var client = harness.client();
+            harness.call(client, "XGROUP", "CREATE", "s", "g", "0", "MKSTREAM");
+            for (int i = 1; i <= 50; i++) {
+                harness.call(client, "XADD", "s", i + "-0", "f", "v");
+            }
+            harness.call(client, "XREADGROUP GROUP g dead COUNT 20 STREAMS s >".split(" "));
+            harness.call(client, "XREADGROUP GROUP g alive NOACK STREAMS s >".split(" "));
+            String[] trim = "XTRIM s MAXLEN ~ 0 LIMIT 20 ACKED".split(" ");
+
+            assertThat(harness.call(client, trim).integer()).isEqualTo(20);
+            assertThat(harness.call(client, trim).integer()).isEqualTo(10);
+            assertThat(harness.call(client, "XLEN", "s").integer()).isEqualTo(20);
+        }
+    }
 }
