@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.cluster;
 
+import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeView;
@@ -157,8 +158,11 @@ public final class ShutdownFailoverRules {
         return unmatched ? node.offset() : NO_SYNC;
     }
 
+    /// {@return 0 for a replica that takes over only when an operator names it}
     private static int priority(NodeView node) {
-        return node.endpoints().offerOrUsual().priority();
+        return node.flags().has(NodeFlags.NO_FAILOVER)
+                ? 0
+                : node.endpoints().offerOrUsual().priority();
     }
 
     private Step giveUp(String reason) {

@@ -76,6 +76,19 @@ class ShutdownFailoverRulesTest {
     }
 
     @Test
+    void givenAReplicaThatNeverFailsOver_whenItHasMostData_thenItIsNotAsked() {
+        NodeView remote = node(SECOND, "10.0.0.3", NodeFlags.REPLICA | NodeFlags.NO_FAILOVER, 0);
+        ClusterView view = view(NodeFlags.PRIMARY, replica(FIRST, "10.0.0.2", 0), remote);
+        ReplicaProgress[] links = {online("10.0.0.2", 1000), online("10.0.0.3", 1001)};
+        rules.begin(OFFSET, 0, DEADLINE_MS);
+
+        assertThat(next(view, 0, links))
+                .isEqualTo(new ShutdownFailoverRules.Step.Ask(replica(FIRST, "10.0.0.2", 0)));
+        rules.answered(FIRST, false, 1);
+        assertThat(next(view, 2, links)).isInstanceOf(ShutdownFailoverRules.Step.GiveUp.class);
+    }
+
+    @Test
     void givenAReplicaThatRefuses_whenAsked_thenTheOtherIsAskedAndThenNobody() {
         ClusterView view = withTwoReplicas(0, 0);
         ReplicaProgress[] links = {online("10.0.0.2", 1000), online("10.0.0.3", 1001)};
