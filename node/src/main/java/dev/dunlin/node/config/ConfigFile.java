@@ -52,9 +52,14 @@ public final class ConfigFile {
             }
             reader.check();
         } catch (ConfigException | IOException e) {
-            found.add(String.valueOf(e.getMessage()).lines().reduce("", (_, last) -> last));
+            found.add(reason(e));
         }
         return found;
+    }
+
+    /// {@return the last line of an error, which says what is wrong without quoting the file}
+    static String reason(Exception e) {
+        return String.valueOf(e.getMessage()).lines().reduce("", (_, last) -> last);
     }
 
     /// {@return the text of the standard input, with one character for each byte}

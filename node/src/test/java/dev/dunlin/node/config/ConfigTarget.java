@@ -22,6 +22,7 @@ import dev.dunlin.node.server.Families;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
@@ -84,7 +85,8 @@ public final class ConfigTarget implements FuzzTarget {
         } catch (ConfigException | IOException _) {
             return false;
         }
-        String rewritten = PlainText.raw(Samples.bytes(ConfigRewrite.text(text, settings, users)));
+        String rewritten =
+                PlainText.raw(Samples.bytes(ConfigRewrite.text(text, settings, users, Set.of())));
         assertThat(includes(rewritten)).as("a value has become an include").isFalse();
         Settings again = read(rewritten);
         for (Setting<?> setting : Directives.all()) {

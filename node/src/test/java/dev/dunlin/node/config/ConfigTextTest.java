@@ -3,6 +3,7 @@ package dev.dunlin.node.config;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -156,5 +157,37 @@ class ConfigTextTest {
         settings.change(List.of(new Settings.Change(mode, mode.name(), "no")));
         ConfigRewrite.write(file, settings, List.of());
         assertThat(Files.readString(file)).contains("cluster-bus-port-protected-mode no");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "maxmemory-policy, allkeys-lru, noeviction",
+        "maxmemory-policy, allkeys-lru, volatile-ttl",
+        "masterauth, secret, ''",
+        "save, 60 1, 900 5 30 7",
+        "save, 60 1, ''",
+        "client-output-buffer-limit, normal 1mb 0 0, normal 0 0 0"
+    })
+    void givenAnIncludeThatSetsADirective_whenItIsChangedAndRewritten_thenTheNextStartHasTheChange(
+            String name, String included, String changed) throws Exception {
+        Path part = Files.writeString(dir.resolve("part.conf"), name + " " + included + "\n");
+        for (String own : List.of("", name + " " + included + "\n")) {
+            Path file =
+                    Files.writeString(dir.resolve("redis.conf"), own + "include " + part + "\n");
+            Settings settings = load(file);
+            Setting<?> setting = requireNonNull(settings.find(name));
+            settings.change(List.of(new Settings.Change(setting, name, changed)));
+
+            ConfigRewrite.write(file, settings, List.of());
+            assertThat(load(file).text(setting)).isEqualTo(settings.text(setting));
+
+            List<String> first = Files.readAllLines(file);
+            ConfigRewrite.write(file, settings, List.of());
+            assertThat(Files.readAllLines(file))
+                    .hasSameElementsAs(first)
+                    .filteredOn(line -> !line.isEmpty())
+                    .doesNotHaveDuplicates();
+            assertThat(load(file).text(setting)).isEqualTo(settings.text(setting));
+        }
     }
 }
