@@ -67,6 +67,25 @@ final class Declarations {
         return all.declared;
     }
 
+    /// Throws what loading the text of an ACL file would.
+    static void requireLoadable(String file, String text, Users users) throws IOException {
+        var _ =
+                ofFile(
+                        file,
+                        text,
+                        users,
+                        new Findings() {
+                            @Override
+                            public void error(IOException problem) throws IOException {
+                                throw problem;
+                            }
+
+                            /// The load that follows will warn.
+                            @Override
+                            public void warning(String ignored) {}
+                        });
+    }
+
     private static String invisibleIn(List<String> words) {
         return PlainText.invisibleIn(PlainText.shown(String.join(" ", words)));
     }

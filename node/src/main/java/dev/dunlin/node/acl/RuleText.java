@@ -31,6 +31,19 @@ final class RuleText {
         return lower.toString();
     }
 
+    /// Refuses a selector that an ACL file could not hold, because there the first word that ends with `)` ends the selector.
+    static void requireSavable(List<String> words) throws RuleException {
+        for (String rule : rules(words)) {
+            if (rule.startsWith("(")
+                    && words(rule.substring(1, rule.length() - 1)).stream()
+                            .anyMatch(word -> word.endsWith(")"))) {
+                throw new RuleException(
+                                "A rule in a selector cannot end with ')'; remove that parenthesis, or write it as '[)]'")
+                        .in(rule);
+            }
+        }
+    }
+
     /// {@return the rules that these words are: those from `(` to `)` are one}
     static List<String> rules(List<String> words) throws RuleException {
         List<String> rules = new ArrayList<>();

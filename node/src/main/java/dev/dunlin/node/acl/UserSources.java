@@ -9,6 +9,7 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.config.TextFiles;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -150,7 +151,9 @@ public final class UserSources {
     ///
     /// @return the rules as ACL LIST would show them
     public String checkStored(String name, String rules) throws RuleException {
-        return String.join(" ", users.declare(name, RuleText.words(rules)).rules());
+        List<String> words = RuleText.words(rules);
+        RuleText.requireSavable(words);
+        return String.join(" ", users.declare(name, words).rules());
     }
 
     /// {@return the rules that the node's own files declare for a user}
@@ -214,12 +217,15 @@ public final class UserSources {
         own.putAll(declared);
     }
 
+    /// @throws IOException also if the file would stop the next start; the old one then stays
     public void save() throws IOException {
-        TextFiles.replace(
-                settings.path(AccessDirectives.ACL_FILE),
+        Path file = settings.path(AccessDirectives.ACL_FILE);
+        String text =
                 declarations().stream()
                         .map(words -> User.line(words) + "\n")
-                        .collect(Collectors.joining()));
+                        .collect(Collectors.joining());
+        Declarations.requireLoadable("the new " + file, text, users);
+        TextFiles.replace(file, text);
         declared();
     }
 

@@ -309,4 +309,25 @@ class UserFilesTest {
             assertThat(node.ask("ACL", "WHOAMI")).startsWith("-NOAUTH");
         }
     }
+
+    @Test
+    void givenASelectorWithAParenthesisTooMany_whenSetOrSaved_thenTheFileStillLoads()
+            throws Exception {
+        String before = "user app on nopass (+get ~cache:*))\n";
+        write("users.acl", before);
+        try (Node node = start("aclfile " + dir.resolve("users.acl") + "\n")) {
+            assertThat(ask(node, "ACL", "SETUSER", "other", "(+get ~cache:*))"))
+                    .contains("cannot end with ')'");
+            assertThat(ask(node, "ACL", "SETUSER", "", "on")).startsWith("-ERR Usernames");
+            assertThat(ask(node, "ACL", "SAVE")).startsWith("-ERR");
+            assertThat(dir.resolve("users.acl")).hasContent(before);
+
+            assertThat(ask(node, "ACL", "SETUSER", "app", "clearselectors", "(+get ~cache:*[)])"))
+                    .isEqualTo("+OK");
+            assertThat(ask(node, "ACL", "SAVE")).isEqualTo("+OK");
+        }
+        try (Node node = restart()) {
+            assertThat(as(node.port(), "app", "x", "GET", "cache:(a)")).isEqualTo("$-1");
+        }
+    }
 }
