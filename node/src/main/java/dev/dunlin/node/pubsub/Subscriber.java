@@ -2,14 +2,17 @@
 package dev.dunlin.node.pubsub;
 
 import dev.dunlin.clusterbus.model.Bytes;
+import dev.dunlin.node.acl.User;
 import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.loop.BufferMemory;
 import dev.dunlin.node.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -40,9 +43,12 @@ public final class Subscriber {
     private final Outlet outlet;
     private final HeapAccount heap;
     private final BooleanSupplier resp3;
-    private final Set<Bytes> channels = LinkedHashSet.newLinkedHashSet(1);
-    private final Set<Bytes> patterns = LinkedHashSet.newLinkedHashSet(1);
-    private final Set<Bytes> shardChannels = LinkedHashSet.newLinkedHashSet(1);
+
+    // The subscriptions, each with its user if the client has logged in as another one since.
+    private final Map<Bytes, Optional<User>> channels = LinkedHashMap.newLinkedHashMap(1);
+    private final Map<Bytes, Optional<User>> patterns = LinkedHashMap.newLinkedHashMap(1);
+    private final Map<Bytes, Optional<User>> shardChannels = LinkedHashMap.newLinkedHashMap(1);
+
     private final ArrayList<Message> waiting = new ArrayList<>(1);
     private int total;
 
@@ -69,7 +75,7 @@ public final class Subscriber {
         this.outlet = outlet;
     }
 
-    private Set<Bytes> all(Kind kind) {
+    private Map<Bytes, Optional<User>> all(Kind kind) {
         return switch (kind) {
             case CHANNEL -> channels;
             case PATTERN -> patterns;
@@ -79,12 +85,25 @@ public final class Subscriber {
 
     /// {@return what the client has subscribed to, in the order of subscription}
     public Set<Bytes> names(Kind kind) {
-        return Collections.unmodifiableSet(all(kind));
+        return Collections.unmodifiableSet(all(kind).keySet());
+    }
+
+    /// {@return the user that has made a subscription, unless that is the client's present login}
+    public Optional<User> earlierUser(Kind kind, Bytes name) {
+        return all(kind).getOrDefault(name, Optional.empty());
+    }
+
+    /// Called when the client logs in as another user. What it has subscribed to as `user` still depends on that user's rights.
+    public void loginEnds(User user) {
+        Optional<User> owner = Optional.of(user);
+        for (Kind kind : Kind.values()) {
+            all(kind).replaceAll((_, earlier) -> earlier.isPresent() ? earlier : owner);
+        }
     }
 
     /// {@return false when the client has subscribed to that name before}
     boolean subscribe(Kind kind, Bytes name) {
-        boolean added = all(kind).add(name);
+        boolean added = all(kind).putIfAbsent(name, Optional.empty()) == null;
         if (added) {
             total++;
             heap.charge(SUBSCRIPTION_BYTES + name.length());
@@ -94,7 +113,7 @@ public final class Subscriber {
 
     /// {@return false when the client has not subscribed to that name}
     boolean unsubscribe(Kind kind, Bytes name) {
-        boolean removed = all(kind).remove(name);
+        boolean removed = all(kind).remove(name) != null;
         if (removed) {
             total--;
             heap.release(SUBSCRIPTION_BYTES + name.length());

@@ -18,6 +18,7 @@ import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.pubsub.Subscriber;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.tracking.Tracker;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,7 @@ public final class Client {
     private boolean resp3;
     private boolean authenticated;
     private @Nullable User login;
+    private @Nullable User streamUser;
     private boolean internal;
     private @Nullable NodeId internalNode;
     private String name = "";
@@ -245,6 +247,21 @@ public final class Client {
         authenticated = true;
         login = user;
         internal = false;
+    }
+
+    /// Called before it logs in as another user than `user`. What it goes on receiving still depends on that user's rights.
+    public void loginEnds(User user) {
+        if (isSubscribed()) {
+            subscriber().loginEnds(user);
+        }
+        if ((monitors || replica) && streamUser == null) {
+            streamUser = user;
+        }
+    }
+
+    /// {@return the user that has sent MONITOR or PSYNC, unless that is the present login}
+    public Optional<User> earlierStreamUser() {
+        return Optional.ofNullable(streamUser);
     }
 
     /// Logs the client in as a Redis node of the cluster. It may then only import slots.
@@ -666,6 +683,7 @@ public final class Client {
         resp3 = false;
         authenticated = authenticatedNow;
         login = null;
+        streamUser = null;
         internal = false;
         name("");
         repliesOff = false;

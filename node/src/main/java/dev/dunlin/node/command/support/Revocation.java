@@ -3,6 +3,7 @@ package dev.dunlin.node.command.support;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.dunlin.clusterbus.model.Bytes;
 import dev.dunlin.node.acl.Need;
 import dev.dunlin.node.acl.User;
 import dev.dunlin.node.command.CommandContext;
@@ -13,9 +14,9 @@ import dev.dunlin.node.pubsub.Kind;
 import dev.dunlin.node.pubsub.Subscriber;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /// Disconnects clients that go on receiving what their users may no longer ask for: messages, the commands of others, the replication stream.
+/// As in Redis, the user that counts is the one that has asked, even if the connection has logged in as another since.
 /// All other clients are checked at their next command.
 public final class Revocation {
     private Revocation() {}
@@ -23,19 +24,28 @@ public final class Revocation {
     /// @param changed users that have been deleted or have new rights
     public static void enforce(CommandContext ctx, Set<User> changed) {
         for (Client client : List.copyOf(ctx.services().clients())) {
-            User user = ctx.access().userOf(client);
             if (!client.fromPrimary()
                     && client.port() != PortKind.SENTINEL
-                    && changed.contains(user)
-                    && !mayStay(ctx, client, user)) {
+                    && !mayStay(ctx, client, changed)) {
                 ctx.disconnect(client);
             }
         }
     }
 
-    private static boolean mayStay(CommandContext ctx, Client client, User user) {
-        return user.equals(ctx.access().users().find(user.name()))
-                && (!client.isSubscribed() || mayHearAll(client.subscriber(), user))
+    private static boolean mayStay(CommandContext ctx, Client client, Set<User> changed) {
+        User login = ctx.access().userOf(client);
+        User ofStream = client.earlierStreamUser().orElse(login);
+        return (!changed.contains(login) || exists(ctx, login))
+                && (!changed.contains(ofStream) || mayReceiveStream(ctx, client, ofStream))
+                && (!client.isSubscribed() || mayHearAll(ctx, client.subscriber(), login, changed));
+    }
+
+    private static boolean exists(CommandContext ctx, User user) {
+        return user.equals(ctx.access().users().find(user.name()));
+    }
+
+    private static boolean mayReceiveStream(CommandContext ctx, Client client, User user) {
+        return exists(ctx, user)
                 && (!client.monitors() || mayRun(ctx, user, "monitor"))
                 && (!client.replica() || mayRun(ctx, user, "psync") || mayRun(ctx, user, "sync"));
     }
@@ -46,17 +56,19 @@ public final class Revocation {
                 .anyMatch(selector -> selector.allowsCommand(command));
     }
 
-    private static boolean mayHearAll(Subscriber subscriber, User user) {
-        return Stream.of(Kind.values())
-                .allMatch(kind ->
-                        subscriber.names(kind).stream()
-                                .allMatch(name ->
-                                        mayHear(
-                                                user,
-                                                kind == Kind.PATTERN
-                                                        ? Need.CHANNEL_PATTERN
-                                                        : Need.CHANNEL,
-                                                name.array())));
+    private static boolean mayHearAll(
+            CommandContext ctx, Subscriber subscriber, User login, Set<User> changed) {
+        for (Kind kind : Kind.values()) {
+            Need need = kind == Kind.PATTERN ? Need.CHANNEL_PATTERN : Need.CHANNEL;
+            for (Bytes name : subscriber.names(kind)) {
+                User user = subscriber.earlierUser(kind, name).orElse(login);
+                if (changed.contains(user)
+                        && !(exists(ctx, user) && mayHear(user, need, name.array()))) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     private static boolean mayHear(User user, Need need, byte[] name) {
