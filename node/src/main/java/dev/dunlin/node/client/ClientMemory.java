@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.client;
 
+import dev.dunlin.base.text.PlainText;
 import dev.dunlin.formats.memory.MappedBuffer;
 import dev.dunlin.node.command.link.CloseReason;
 import dev.dunlin.node.command.session.Client;
@@ -459,7 +460,7 @@ public final class ClientMemory implements Meter {
         LOG.info(
                 "client evicted reason=\"{}\" client=\"{}\"",
                 reason,
-                ClientLine.describe(client, steadyMs.getAsLong()));
+                PlainText.shown(ClientLine.full(client, steadyMs.getAsLong())));
         stats.evictedClients++;
     }
 

@@ -181,6 +181,10 @@ public final class AccessControl {
             auditLogin(command, userName, internal || users.find(userName) != null);
             throw new CommandException(internal ? WRONG_SECRET : RespError.WRONG_PASS);
         }
+        User before = userOf(ctx.client());
+        if (!before.equals(user)) {
+            ctx.client().loginEnds(before);
+        }
         ctx.client().logIn(user);
         audit.loggedIn(ctx.client(), command);
     }
@@ -329,7 +333,7 @@ public final class AccessControl {
     private void note(Client client, DenialLog.Event event) {
         log.add(
                 event,
-                ClientLine.describe(client.sender(), ctx.steadyMs()),
+                ClientLine.basic(client.sender(), ctx.steadyMs()),
                 ctx.steadyMs(),
                 ctx.unixMs(),
                 ctx.services().settings().get(AccessDirectives.ACL_LOG_MAX_LEN));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.connection;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
@@ -24,9 +24,7 @@ public final class ClientListCommand {
         var room = new HeapRoom();
         long bytes = 0;
         for (Client client : ClientFilter.parse(ctx, args, true).selected()) {
-            var line = new StringBuilder();
-            ClientLine.append(line, client, ctx.steadyMs());
-            lines.add(room.keep(line.toString().getBytes(UTF_8)));
+            lines.add(room.keep(withLineEnd(ClientLine.full(client, ctx.steadyMs()))));
             bytes += lines.getLast().length;
         }
         HeapRoom.require(bytes);
@@ -36,8 +34,10 @@ public final class ClientListCommand {
     }
 
     static void info(CommandContext ctx, Args args, ReplyWriter reply) {
-        var text = new StringBuilder();
-        ClientLine.append(text, ctx.client(), ctx.steadyMs());
-        reply.verbatim("txt", text.toString().getBytes(UTF_8));
+        reply.verbatim("txt", withLineEnd(ClientLine.basic(ctx.client(), ctx.steadyMs())));
+    }
+
+    private static byte[] withLineEnd(String line) {
+        return (line + '\n').getBytes(ISO_8859_1);
     }
 }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.session;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.dunlin.node.command.link.ClientLink;
 import dev.dunlin.node.command.link.Delay;
 import dev.dunlin.node.command.table.Command;
@@ -8,33 +11,47 @@ import dev.dunlin.node.pubsub.Kind;
 import dev.dunlin.node.tracking.Tracker;
 import java.util.Locale;
 
-/// The line that describes a client in CLIENT LIST and in the log.
+/// The line that describes a client. It has one character for each byte, like the name of a user.
 public final class ClientLine {
     private ClientLine() {}
 
-    /// {@return the line as it is logged, without the line end}
-    public static String describe(Client client, long steadyMs) {
-        var text = new StringBuilder();
-        append(text, client, steadyMs);
-        return text.toString().strip();
+    /// {@return the line of CLIENT INFO and ACL LOG} Client libraries parse these, and go-redis before 9.19 fails at a field that it does
+    /// not know. So it has only the fields of the Redis version that a node reports, unless the client has used Valkey's CLIENT CAPA.
+    public static String basic(Client client, long steadyMs) {
+        return fields(client, steadyMs, client.followsRedirects()).toString();
     }
 
-    /// Appends the line, including its line end.
-    public static void append(StringBuilder text, Client client, long steadyMs) {
+    /// {@return the line of CLIENT LIST}
+    public static String full(Client client, long steadyMs) {
+        StringBuilder text = fields(client, steadyMs, true);
+        ClientLink link = client.link();
+        field(text, "tot-net-in", link.receivedBytes());
+        field(text, "tot-net-out", link.sentBytes());
+        field(text, "tot-cmds", client.commandCount());
+        Delay delay = link.delay();
+        field(text, "wait", delay == null ? "" : delay.cause().name().toLowerCase(Locale.ROOT));
+        field(text, "wait-ms", delay == null ? 0 : Math.max(0, steadyMs - delay.sinceMs()));
+        return text.toString();
+    }
+
+    private static StringBuilder fields(Client client, long steadyMs, boolean withCapabilities) {
+        var text = new StringBuilder();
         ClientLink link = client.link();
         Transaction transaction = client.transaction();
         Command command = client.lastCommand();
         long queryBytes = link.queryBufferBytes();
         long outputBytes = link.outputBufferBytes();
         text.append("id=").append(client.id());
-        field(text, "addr", link.peerAddress());
-        field(text, "laddr", link.localAddress());
+        field(text, "addr", bytes(link.peerAddress()));
+        field(text, "laddr", bytes(link.localAddress()));
         field(text, "fd", link.descriptor());
         field(text, "name", client.name());
         field(text, "age", seconds(steadyMs - client.createdAtMs()));
         field(text, "idle", seconds(steadyMs - client.lastCommandAtMs()));
         field(text, "flags", flags(client));
-        field(text, "capa", client.followsRedirects() ? "r" : "");
+        if (withCapabilities) {
+            field(text, "capa", client.followsRedirects() ? "r" : "");
+        }
         field(text, "db", client.database());
         field(text, "sub", subscriptions(client, Kind.CHANNEL));
         field(text, "psub", subscriptions(client, Kind.PATTERN));
@@ -59,13 +76,12 @@ public final class ClientLine {
         field(text, "resp", client.resp3() ? 3 : 2);
         field(text, "lib-name", client.libraryName());
         field(text, "lib-ver", client.libraryVersion());
-        field(text, "tot-net-in", link.receivedBytes());
-        field(text, "tot-net-out", link.sentBytes());
-        field(text, "tot-cmds", client.commandCount());
-        Delay delay = link.delay();
-        field(text, "wait", delay == null ? "" : delay.cause().name().toLowerCase(Locale.ROOT));
-        field(text, "wait-ms", delay == null ? 0 : Math.max(0, steadyMs - delay.sinceMs()));
-        text.append('\n');
+        return text;
+    }
+
+    /// The path of a Unix socket need not be ASCII.
+    private static String bytes(String text) {
+        return new String(text.getBytes(UTF_8), ISO_8859_1);
     }
 
     private static int subscriptions(Client client, Kind kind) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server.clients;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.Node;
@@ -8,6 +10,7 @@ import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Await;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -63,5 +66,29 @@ class ClientListTest {
                 .filter(line -> line.contains(" name=a "))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    @Test
+    void givenAClient_whenItAsksAboutItself_thenItGetsOnlyFieldsThatRedis74Has() {
+        TestNodes.ask(node, "ACL", "SETUSER", "default", "-get");
+        client.call("GET", "a");
+
+        for (String line : List.of(client.call("CLIENT", "INFO"), client.call("ACL", "LOG"))) {
+            assertThat(line)
+                    .contains(" flags=N db=0 ", " lib-ver=")
+                    .doesNotContain("tot-cmds", "wait");
+        }
+    }
+
+    @Test
+    void givenAUserWhoseNameIsNotAscii_whenItsClientIsShown_thenTheNameHasItsOwnBytes() {
+        String name = new String("büro".getBytes(UTF_8), ISO_8859_1);
+        client.send("ACL SETUSER " + name + " on nopass +@all\r\nAUTH " + name + " x\r\nGET a\r\n")
+                .skipReplies(3);
+
+        for (String command :
+                List.of("CLIENT LIST", "CLIENT INFO", "CLIENT LIST USER " + name, "ACL LOG")) {
+            assertThat(client.send(command + "\r\n").reply()).contains(" user=" + name + " ");
+        }
     }
 }
