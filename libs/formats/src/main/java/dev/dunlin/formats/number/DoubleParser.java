@@ -110,6 +110,13 @@ public final class DoubleParser {
     ///
     /// @return NaN when it is not a number
     public static double parse(long address, int bytes) {
+        return parse(address, bytes, false);
+    }
+
+    /// Same as [#parse(long, int)].
+    ///
+    /// @param mayUnderflow whether a number that is too small becomes 0. Redis 8.8 accepts some of those, so its log can have them.
+    public static double parse(long address, int bytes, boolean mayUnderflow) {
         double simple = parseShort(address, bytes);
         if (!Double.isNaN(simple) || bytes > TEXT_BYTES_MAX) {
             return simple;
@@ -119,7 +126,7 @@ public final class DoubleParser {
         if (Double.isInfinite(value) && text.indexOf('i') < 0) {
             return Double.NaN;
         }
-        return value == 0 && hasDigitAboveZero(text) ? Double.NaN : value;
+        return value == 0 && !mayUnderflow && hasDigitAboveZero(text) ? Double.NaN : value;
     }
 
     /// Reads the bound of a range, which Redis passes straight to `strtod`: spaces before it are skipped, an empty text is 0, a

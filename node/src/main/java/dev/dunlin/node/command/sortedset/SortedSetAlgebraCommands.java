@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.sortedset;
 
-import dev.dunlin.formats.number.DoubleParser;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
@@ -202,7 +201,7 @@ final class SortedSetAlgebraCommands {
             int remaining = args.count() - i;
             if (aggregates && remaining >= count + 1 && args.is(i, "weights")) {
                 for (int k = 0; k < count; k++) {
-                    weights[k] = weight(args, ++i);
+                    weights[k] = weight(ctx, args, ++i);
                 }
             } else if (aggregates && remaining >= 2 && args.is(i, "aggregate")) {
                 aggregate = aggregate(args, ++i);
@@ -228,8 +227,8 @@ final class SortedSetAlgebraCommands {
         return new Request(inputs, aggregate, withScores, limit);
     }
 
-    private static double weight(Args args, int argument) {
-        double weight = DoubleParser.parse(args.address(argument), args.bytes(argument));
+    private static double weight(CommandContext ctx, Args args, int argument) {
+        double weight = SortedSets.scoreAt(ctx, args, argument);
         if (Double.isNaN(weight)) {
             throw new CommandException(NOT_A_WEIGHT);
         }

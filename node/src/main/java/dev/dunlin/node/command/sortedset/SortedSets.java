@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.sortedset;
 
+import dev.dunlin.formats.number.DoubleParser;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.support.Lookup;
@@ -95,5 +96,11 @@ final class SortedSets {
         } else {
             reply.number(element.score());
         }
+    }
+
+    /// {@return a score or a weight; NaN if the argument is none} What the primary has accepted is not refused for being too small.
+    static double scoreAt(CommandContext ctx, Args args, int argument) {
+        return DoubleParser.parse(
+                args.address(argument), args.bytes(argument), ctx.client().fromPrimary());
     }
 }

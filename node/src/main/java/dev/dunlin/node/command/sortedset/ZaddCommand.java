@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.sortedset;
 
-import dev.dunlin.formats.number.DoubleParser;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
@@ -53,10 +52,11 @@ final class ZaddCommand {
             first++;
         }
         check(args, options, first);
-        double firstScore = score(args, first);
+        double firstScore = SortedSets.scoreAt(ctx, args, first);
         CommandException.check(!Double.isNaN(firstScore), RespError.NOT_A_FLOAT);
         for (int i = first + 2; i < args.count(); i += 2) {
-            CommandException.check(!Double.isNaN(score(args, i)), RespError.NOT_A_FLOAT);
+            CommandException.check(
+                    !Double.isNaN(SortedSets.scoreAt(ctx, args, i)), RespError.NOT_A_FLOAT);
         }
         SortedSetValue set = SortedSets.write(ctx, args, 1);
         boolean increments = (options & INCREMENT) != 0;
@@ -140,10 +140,6 @@ final class ZaddCommand {
         }
     }
 
-    private static double score(Args args, int argument) {
-        return DoubleParser.parse(args.address(argument), args.bytes(argument));
-    }
-
     private static void addAll(
             CommandContext ctx,
             Args args,
@@ -157,7 +153,13 @@ final class ZaddCommand {
         int updated = 0;
         set.beginAdding((args.count() - first) / 2);
         for (int i = first; i < args.count(); i += 2) {
-            int outcome = put(set, args, i + 1, i == first ? firstScore : score(args, i), options);
+            int outcome =
+                    put(
+                            set,
+                            args,
+                            i + 1,
+                            i == first ? firstScore : SortedSets.scoreAt(ctx, args, i),
+                            options);
             added += outcome == ADDED ? 1 : 0;
             updated += outcome == UPDATED ? 1 : 0;
         }

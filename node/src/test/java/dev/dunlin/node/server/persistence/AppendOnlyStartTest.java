@@ -12,9 +12,11 @@ import dev.dunlin.node.server.ServerProcess.Kind;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.ExpectedErrors;
+import dev.dunlin.testkit.RespClient;
 import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,6 +54,25 @@ class AppendOnlyStartTest {
         Files.delete(dir.resolve("dump.rdb"));
         try (Node node = start("appendonly", "yes")) {
             assertThat(ask(node, "GET", "saved")).isEqualTo("$2");
+        }
+    }
+
+    @Test
+    void givenScoresThatRedisRoundsToZero_whenItsFileIsLoaded_thenNoWriteIsMissing()
+            throws Exception {
+        try (var file = Files.newBufferedWriter(dir.resolve("appendonly.aof"))) {
+            for (String command :
+                    List.of(
+                            "ZADD z 2.4e-324 a",
+                            "ZINCRBY z 2.4e-324 b",
+                            "ZUNIONSTORE u 1 z WEIGHTS 2.4e-324")) {
+                file.write(RespClient.request((Object[]) command.split(" ", -1)));
+            }
+        }
+        try (Node node = start("appendonly", "yes")) {
+            assertThat(ask(node, "ZRANGE", "u", "0", "-1", "WITHSCORES"))
+                    .isEqualTo("[$a $0 $b $0]");
+            assertThat(ask(node, "ZADD", "z", "2.4e-324", "c")).startsWith("-ERR");
         }
     }
 
