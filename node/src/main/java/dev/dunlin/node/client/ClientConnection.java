@@ -335,6 +335,11 @@ final class ClientConnection implements ClientLink {
         commandHeldAtMs = commandHeldAtMs == NOT_HELD ? parts.loop.steadyMs() : commandHeldAtMs;
     }
 
+    /// {@return for how long the command that is held has been waiting}
+    long commandHeldMs() {
+        return parts.loop.steadyMs() - commandHeldAtMs;
+    }
+
     @Override
     public boolean retriesHeldCommand() {
         return isReady && commandHeldAtMs != NOT_HELD;
@@ -485,18 +490,19 @@ final class ClientConnection implements ClientLink {
 
     // Closing
 
-    /// Requests that only wait for their turn still run, and replies that are due are still sent. A blocked or held command is
-    /// abandoned, because its client has probably given up, and so is a replica's stream.
+    /// All requests still run and are answered, up to the first whose wait [ends with the input][ClientWait#endsWithInput]. A replica's
+    /// stream is abandoned.
     private void closeIfInputEnded() {
-        if (state != State.HALF_CLOSED
-                || isReady
-                || input.isRunning()
-                || client.waitsFor(ClientWait.Kind.ANSWERED)) {
+        if (state != State.HALF_CLOSED || isReady || input.isRunning()) {
+            return;
+        }
+        ClientWait wait = client.blocked();
+        if (wait != null && !wait.endsWithInput()) {
             return;
         }
         if (output.bytes() == 0) {
             close(CloseReason.DISCONNECTED);
-        } else if (client.blocked() != null || !output.stopsCommands()) {
+        } else if (wait != null || !output.stopsCommands()) {
             endInput(CloseReason.DISCONNECTED);
         }
     }

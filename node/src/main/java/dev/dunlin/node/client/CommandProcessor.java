@@ -12,6 +12,7 @@ import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.command.table.CommandTable;
 import dev.dunlin.node.durability.ReplyBarrier;
 import dev.dunlin.node.loop.TurnLoop;
+import dev.dunlin.node.pressure.DisconnectRules;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.Requests;
 import dev.dunlin.store.keyspace.Database;
@@ -452,7 +453,15 @@ final class CommandProcessor {
         if (connection.room().isWaiting()) {
             connection.room().hold();
         } else {
-            heldClients.hold(connection.client());
+            boolean endsWithInput =
+                    switch (runner.hold()) {
+                        case PAUSED -> true;
+                        // Otherwise a hung disk would let clients that have given up use all
+                        // connections.
+                        case THROTTLED -> connection.commandHeldMs() > DisconnectRules.STUCK_MS_MAX;
+                        case UNFINISHED -> false;
+                    };
+            heldClients.hold(connection.client(), endsWithInput);
         }
     }
 

@@ -17,9 +17,12 @@ import java.util.Set;
 final class HeldClients {
     private final Set<Client> clients = new LinkedHashSet<>();
 
-    void hold(Client client) {
+    /// @param endsWithInput see [ClientWait#endsWithInput]
+    void hold(Client client, boolean endsWithInput) {
         if (clients.add(client)) {
-            client.block(ClientWait.of(ClientWait.Kind.HELD, () -> clients.remove(client)));
+            client.block(
+                    ClientWait.of(
+                            ClientWait.Kind.HELD, endsWithInput, () -> clients.remove(client)));
         }
     }
 

@@ -42,7 +42,7 @@ final class BlockedCalls implements KeyWaiters.Engine {
 
     @Override
     public boolean isHeld(Client client, Command command, Args args) {
-        return guards.admit(ctx, client, command, args, true) == Guards.WAIT;
+        return Guards.holds(guards.admit(ctx, client, command, args, true));
     }
 
     @Override

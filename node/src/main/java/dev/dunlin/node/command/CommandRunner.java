@@ -99,6 +99,8 @@ public final class CommandRunner {
     /// Whether the last command must run again later, because its reply has lacked memory or its work is unfinished.
     private boolean runsAgain;
 
+    private Hold hold = Hold.PAUSED;
+
     /// [CommandContext#changesOfCommands] when the running command began.
     private long changesAtCall;
 
@@ -178,6 +180,11 @@ public final class CommandRunner {
         wantedReplies = reply.mark();
     }
 
+    /// {@return why [#run] has held the last command, unless that waits for memory}
+    public Hold hold() {
+        return hold;
+    }
+
     /// {@return the error that the last command of [#run] has ended with, or null}
     public @Nullable RespError failure() {
         return failure;
@@ -224,7 +231,8 @@ public final class CommandRunner {
             } else {
                 Command judged = forGuards(client, command, args);
                 refusal = guards.admit(ctx, client, judged, args, !willBeQueued(client, command));
-                if (refusal == Guards.WAIT) {
+                if (Guards.holds(refusal)) {
+                    hold = refusal == Guards.WAIT ? Hold.PAUSED : Hold.THROTTLED;
                     return false;
                 }
                 // The checks may have evicted a key that this client has cached.
@@ -402,6 +410,7 @@ public final class CommandRunner {
     /// tried again, it passes all checks again and finds `work` in [Client#unfinished]. Allowed only if [CommandContext#mayBlock].
     public void runAgain(UnfinishedWork work) {
         ctx.client().unfinished(work);
+        hold = Hold.UNFINISHED;
         runsAgain = true;
     }
 

@@ -14,13 +14,21 @@ public interface Guards {
     /// The answer of [#admit] for a command that is retried later. No client gets it; compare it by identity.
     RespError WAIT = RespError.of("ERR the command must wait");
 
+    /// Same as [#WAIT], if the command waits only for the node to catch up with its own work, such as writing the log.
+    RespError THROTTLE = RespError.of("ERR the command must wait for the node");
+
+    /// {@return whether an answer of [#admit] means that the command is retried later}
+    static boolean holds(@Nullable RespError answer) {
+        return answer == WAIT || answer == THROTTLE;
+    }
+
     /// Until [#releaseState], all checks see the cluster as it is now. The cluster bus has a thread of its own, so its state could
     /// otherwise change between two checks of a command, or between two writes of a script.
     void holdState();
 
     void releaseState();
 
-    /// {@return null when the command may run, [#WAIT], or why it is refused}
+    /// {@return null when the command may run, [#WAIT], [#THROTTLE], or why it is refused}
     ///
     /// @param mayWait false for a command that is only queued, or that was admitted before
     @Nullable RespError admit(

@@ -237,7 +237,7 @@ final class IncomingMigrations {
     void poll(Client client) {
         MigrationTarget receiver = require(client);
         AckWaits.Goal goal = receiver.firstGoal(replicated());
-        client.block(ClientWait.UNTIL_ANSWERED);
+        client.block(ClientWait.OF_MIGRATION);
         await(
                 goal,
                 POLL_MS,
@@ -332,7 +332,7 @@ final class IncomingMigrations {
     private void answerWhenReplicated(
             Client client, long msMax, Supplier<Consumer<ReplyWriter>> answer) {
         AckWaits.Goal goal = replicated();
-        client.block(ClientWait.UNTIL_ANSWERED);
+        client.block(ClientWait.OF_MIGRATION);
         await(
                 goal,
                 msMax,

@@ -225,7 +225,7 @@ final class IncomingSlices {
             reply.ok();
         } else {
             Client client = context.client();
-            client.block(ClientWait.UNTIL_ANSWERED);
+            client.block(ClientWait.OF_MIGRATION);
             replication
                     .asPrimary()
                     .waitForAcks(

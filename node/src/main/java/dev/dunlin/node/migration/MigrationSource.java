@@ -127,7 +127,7 @@ final class MigrationSource implements TargetLink.Listener {
     /// Blocks `client` until the migration ends.
     void requestedBy(Client client) {
         requester = client;
-        client.block(ClientWait.UNTIL_ANSWERED);
+        client.block(ClientWait.OF_MIGRATION);
     }
 
     /// Ends the migration if its target has lost interest in it.

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// its refusals come in Redis's order:
 ///
 /// 1. the client: the stored configuration, authentication and ACL permissions;
-/// 2. states that end soon, so that the command waits ([#isHeld]);
+/// 2. states that end soon, so that the command waits ([#isHeld], [#isThrottled]);
 /// 3. its keys: the port, the slot's owner, and held or stopped slots ([#refusalOfKeys]);
 /// 4. memory, the disk and the node's role;
 /// 5. whether the data is complete.
@@ -165,7 +165,7 @@ final class NodeGuards implements Guards, PrimaryLease {
         }
     }
 
-    /// {@return whether the command waits for a pause, a handover, a commit, the disk, a migration or the lease}
+    /// {@return whether the command waits for a pause, a handover, a commit, a migration or the lease}
     ///
     /// @param stopped see [#isStopped]
     private boolean isHeld(
@@ -200,9 +200,6 @@ final class NodeGuards implements Guards, PrimaryLease {
                 return true;
             }
         }
-        if (routing.mayWrite(client, command) && holdsWriter(client, command)) {
-            return true;
-        }
         if (state.touchesKeysUnderWay(client, command, args)) {
             return true;
         }
@@ -216,8 +213,12 @@ final class NodeGuards implements Guards, PrimaryLease {
         return true;
     }
 
-    /// Any write can cause messages, as notifications or invalidations. A stalled primary refuses writes instead of holding them.
-    private boolean holdsWriter(Client client, Command command) {
+    /// {@return whether the command waits until the disk, the replicas or held messages have caught up} Any write can cause messages,
+    /// as notifications or invalidations. A stalled primary refuses writes instead of holding them.
+    private boolean isThrottled(Client client, Command command) {
+        if (!routing.mayWrite(client, command)) {
+            return false;
+        }
         if (stallGuard.isStalled()) {
             return state.holdsPublishers() && !routing.writes(client, command);
         }
@@ -270,8 +271,8 @@ final class NodeGuards implements Guards, PrimaryLease {
             return refusalAtSentinel(ctx, client, command);
         }
         RespError refusal = admitToNode(ctx, client, command, args, mayWait && !client.replica());
-        if (refusal == WAIT) {
-            return WAIT;
+        if (Guards.holds(refusal)) {
+            return refusal;
         }
         if ((port == PortKind.PRIMARY && mustReconnect(refusal))
                 || (port == PortKind.REPLICA && isClusterDown(refusal))) {
@@ -318,7 +319,7 @@ final class NodeGuards implements Guards, PrimaryLease {
             CommandContext ctx, Client client, Command command, Args args, boolean mayWait) {
         settings.refresh();
         if (mayWait && configuration.mustWait(ctx, client, command, args)) {
-            return WAIT;
+            return THROTTLE;
         }
         if (ctx.access().mustLogIn(client) && !command.has(Flag.NO_AUTH)) {
             return RespError.NO_AUTH;
@@ -336,6 +337,9 @@ final class NodeGuards implements Guards, PrimaryLease {
         boolean stopped = isStopped(ctx, client, command, args);
         if (mayWait && isHeld(ctx, client, command, args, stopped)) {
             return WAIT;
+        }
+        if (mayWait && !stopped && isThrottled(client, command)) {
+            return THROTTLE;
         }
         RespError ofKeys = refusalOfKeys(ctx, client, command, args, false);
         if (ofKeys != null) {

@@ -15,6 +15,7 @@ import dev.dunlin.node.memory.SimulatedMemory;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
@@ -72,6 +73,28 @@ class ConnectionSimulationTest {
             }
 
             assertThat(crowd).allMatch(SimulatedClient::isDone);
+        }
+    }
+
+    @Test
+    void givenClientsThatCloseTheirSendingSide_whenTheyMustWaitForMemory_thenAllAreAnswered() {
+        long roomBytes = 16 * MIB;
+        var memory = new SimulatedMemory(roomBytes, 0, 0);
+        var log = new SimulatedLog(Mode.LOSSLESS);
+        List<Step> round = Collections.nCopies(3, Step.of(Step.Kind.READ, "key", MIB));
+        var plan = new Plan("a reader", Habit.READS_WHILE_SENDING, round, 1, 100, MIB / 4);
+        try (var node =
+                new SimulatedNode(
+                        new Random(1), memory, SimulatedMemory.shares(roomBytes), log, Bug.NONE)) {
+            List<SimulatedClient> crowd =
+                    Stream.generate(() -> new SimulatedClient(node, plan)).limit(40).toList();
+            crowd.forEach(client -> client.endsInput = true);
+
+            while (node.nowMs() < 20_000) {
+                node.step();
+            }
+
+            assertThat(crowd).allMatch(SimulatedClient::isGone);
         }
     }
 

@@ -65,6 +65,9 @@ final class SimulatedClient {
     long repliedAtMs;
     private boolean isGone;
 
+    /// Whether it closes its sending side after the first round.
+    boolean endsInput;
+
     private final ArrayDeque<Piece> pieces = new ArrayDeque<>();
     private long pieceOffset;
     private long roundBytes;
@@ -188,6 +191,10 @@ final class SimulatedClient {
 
     void poll() {
         socket.poll(connection);
+        if (endsInput && roundBytes > 0 && receivedBytes == roundBytes) {
+            endsInput = false;
+            connection.onInputEnded();
+        }
     }
 
     /// Checks replies at the moment when the node lets them go. No line or value is split between two buffers.
@@ -256,7 +263,11 @@ final class SimulatedClient {
 
     void onClosed() {
         // The loop reports the cause of an internal error.
-        if (!isGone && plan.isHealthy() && connection.closeReason() != CloseReason.INTERNAL_ERROR) {
+        boolean isAnswered = plan.rounds == 1 && replies == plan.round.size();
+        if (!isGone
+                && !isAnswered
+                && plan.isHealthy()
+                && connection.closeReason() != CloseReason.INTERNAL_ERROR) {
             fail(
                     "a client that makes progress is disconnected (%s): %s"
                             .formatted(connection.closeReason(), this));

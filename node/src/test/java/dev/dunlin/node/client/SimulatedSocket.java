@@ -29,6 +29,7 @@ final class SimulatedSocket implements ClientSocket {
     private long appetiteBytes;
 
     private boolean isReading = true;
+    private boolean closesWhenSent;
     private boolean isClosed;
 
     SimulatedSocket(SimulatedClient peer, SimulatedNode node) {
@@ -121,6 +122,9 @@ final class SimulatedSocket implements ClientSocket {
         long readBytes = Math.min(kernelBytes, appetiteBytes);
         kernelBytes -= readBytes;
         appetiteBytes -= readBytes;
+        if (closesWhenSent && unsent.isEmpty() && !isClosed) {
+            peer.connection.onClosed();
+        }
     }
 
     private void releaseFirst() {
@@ -167,7 +171,9 @@ final class SimulatedSocket implements ClientSocket {
 
     @Override
     public boolean closeWhenSent() {
-        throw new UnsupportedOperationException("no client quits with replies under way");
+        closesWhenSent = true;
+        flush();
+        return isClosed;
     }
 
     @Override

@@ -113,9 +113,14 @@ public final class RawConnection implements AutoCloseable {
         return new String(in.readAllBytes(), ISO_8859_1);
     }
 
+    /// Ends its own side of the connection.
+    public void endInput() {
+        Io.run(socket::shutdownOutput);
+    }
+
     /// Ends its own side of the connection, and returns all bytes that the other side still sends.
     public String rest() {
-        Io.run(socket::shutdownOutput);
+        endInput();
         return Io.get(this::untilClosed);
     }
 

@@ -147,6 +147,11 @@ public final class KeyWaiters {
         }
 
         @Override
+        public boolean endsWithInput() {
+            return true;
+        }
+
+        @Override
         public boolean endsWithRole() {
             return true;
         }

@@ -131,6 +131,11 @@ final class SetSlotCommand {
         }
 
         @Override
+        public boolean endsWithInput() {
+            return true;
+        }
+
+        @Override
         public boolean endsWithRole() {
             return true;
         }

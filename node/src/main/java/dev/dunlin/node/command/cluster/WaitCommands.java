@@ -119,6 +119,11 @@ public final class WaitCommands {
         }
 
         @Override
+        public boolean endsWithInput() {
+            return true;
+        }
+
+        @Override
         public boolean endsWithRole() {
             return true;
         }

@@ -12,12 +12,15 @@ public interface ClientWait {
     /// The wait of a command that has nothing to cancel when its client disconnects.
     ClientWait UNTIL_ANSWERED = of(Kind.COMMAND, () -> {});
 
+    /// The same for the other node of a slot migration, whose end must be noticed at once.
+    ClientWait OF_MIGRATION = of(Kind.COMMAND, true, () -> {});
+
     enum Kind {
         /// Its command has begun, and gets its reply through [ClientLink#endWait].
         COMMAND,
         /// That reply exists, and is queued after the running batch.
         ANSWERED,
-        /// Its next command has not begun, because of a pause, a migration or the lease.
+        /// Its next command has not begun or goes on later, for example because of a pause, a migration or the lease.
         HELD,
         /// Its next command has not begun, because it waits for memory.
         MEMORY;
@@ -30,7 +33,16 @@ public interface ClientWait {
     }
 
     static ClientWait of(Kind kind, Runnable onCancel) {
+        return of(kind, false, onCancel);
+    }
+
+    static ClientWait of(Kind kind, boolean endsWithInput, Runnable onCancel) {
         return new ClientWait() {
+            @Override
+            public boolean endsWithInput() {
+                return endsWithInput;
+            }
+
             @Override
             public Kind kind() {
                 return kind;
@@ -47,6 +59,12 @@ public interface ClientWait {
 
     /// Forgets the client, because it has disconnected or something else has unblocked it.
     void cancel();
+
+    /// {@return whether the command is dropped when its client closes its sending side} That holds if it waits for other clients or
+    /// nodes: its client has probably given up, and a late pop would lose a job. A wait for the node's own work goes on.
+    default boolean endsWithInput() {
+        return false;
+    }
 
     /// {@return whether the wait must end when the node stops being a primary}
     default boolean endsWithRole() {

@@ -50,6 +50,35 @@ class HalfClosedClientsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"FLUSHALL", "SAVE", "BGSAVE", "DEBUG RELOAD"})
+    void givenACommandThatWaitsForTheDisk_whenTheInputEnds_thenLaterCommandsRun(String first)
+            throws Exception {
+        try (Node node = TestNodes.ready(dir, "save 3600 1", "enable-debug-command yes");
+                var client = new RawConnection(node.port())) {
+            assertThat(client.send(first + "\r\n" + "INCR n\r\n".repeat(100)).rest())
+                    .startsWith("+")
+                    .endsWith(":100\r\n");
+        }
+    }
+
+    @Test
+    void givenARestoreInSlices_whenTheInputEnds_thenItAndLaterCommandsRun() throws Exception {
+        try (Node node = TestNodes.ready(dir);
+                var client = new RawConnection(node.port())) {
+            client.call("EVAL", "for i = 1, 100000 do redis.call('SADD', 's', 'm' .. i) end", "0");
+            String payload = client.call("DUMP", "s").substring(1);
+            String restore = "*4\r\n$7\r\nRESTORE\r\n$1\r\nt\r\n$1\r\n0\r\n$%d\r\n%s\r\n";
+
+            assertThat(
+                            client.send(
+                                            restore.formatted(payload.length(), payload)
+                                                    + "SCARD t\r\n")
+                                    .rest())
+                    .isEqualTo("+OK\r\n:100000\r\n");
+        }
+    }
+
     /// The end of the input must arrive in the same turn as the script, which takes some tries.
     @Test
     void givenAScript_whenTheInputEndsRightAfterIt_thenItAndLaterRequestsAreAnswered()

@@ -172,6 +172,32 @@ class AofDiskFaultsTest {
     }
 
     @Test
+    void givenWritesThatWaitForTheDisk_whenTheirClientClosesItsSendingSide_thenTheyStillRun()
+            throws Exception {
+        try (Node node = start("everysec");
+                var writer = new RawConnection(node.port())) {
+            disk.syncMayEnd = new CountDownLatch(1);
+            ask(node, "SET", "a", "1");
+            Await.until(
+                    "the sync has begun",
+                    () -> TestNodes.info(node, "aof_pending_bio_fsync").equals("1"));
+            ask(node, "SET", "b", "1");
+            Await.until("writes wait", () -> TestNodes.info(node, "aof_delayed_fsync").equals("1"));
+
+            writer.send("SET c 1\r\n").endInput();
+            Await.until(
+                    "it has been retried",
+                    () ->
+                            ask(node, "CLIENT", "LIST")
+                                    .matches("(?s).* wait=held wait-ms=\\d{3,}.*"));
+            disk.syncMayEnd.countDown();
+
+            assertThat(writer.untilClosed()).isEqualTo("+OK\r\n");
+        }
+        assertKept("a", "b", "c");
+    }
+
+    @Test
     void givenAlwaysAndASlowSync_whenOneWaitsForIt_thenReadersOfItsWriteWaitToo() throws Exception {
         try (Node node = start("always");
                 var writer = new RawConnection(node.port());
