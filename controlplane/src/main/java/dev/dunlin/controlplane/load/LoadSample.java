@@ -5,6 +5,7 @@ import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.base.cluster.UserCounters;
 import dev.dunlin.controlplane.load.ShardUsage.HotKey;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Measures the load of every primary, and the users of every node: it reads their counters when it is created, and again at [#end].
+/// Each reading is one pipeline, because a node that is flooded with slow commands takes seconds for each round trip.
 ///
 /// Thread: the caller's; it asks the nodes and blocks.
 public final class LoadSample {
@@ -38,9 +40,15 @@ public final class LoadSample {
 
     private static final double MICROSECONDS = 1e6;
 
+    private static final List<String> INFO = List.of("INFO", "default");
+    private static final List<String> USERS = List.of("INFO", UserCounters.SECTION);
+    private static final List<String> SLOTS = List.of("CLUSTER", "SLOT-LOAD");
+    private static final List<String> SLOTS_WITH_MEMORY = List.of("CLUSTER", "SLOT-LOAD", "MEMORY");
+    private static final List<String> STOP_SESSION = List.of("HOTKEYS", "STOP");
+    private static final List<String> HOT_KEYS = List.of("HOTKEYS", "GET");
+
     /// The counters of a primary at one moment. Null for what it did not report.
     private record Reading(
-            long atNs,
             @Nullable Usage total,
             @Nullable Long dataBytes,
             @Nullable Map<Integer, Usage> slots,
@@ -55,9 +63,8 @@ public final class LoadSample {
     /// For each primary and each replica that answers, the address of the primary.
     private final Map<HostPort, HostPort> primaryOf = new TreeMap<>();
 
-    private final Map<HostPort, Boolean> sessions;
-    private final Map<HostPort, Reading> first;
-    private final Map<HostPort, UserReading> firstUsers;
+    private final List<String> startSession;
+    private final Map<HostPort, Answers> first;
 
     /// @param keysMax how many hot keys each primary is to find; 0 for none
     public LoadSample(
@@ -80,42 +87,79 @@ public final class LoadSample {
                 }
             }
         }
-        first = round.ask(primaries.keySet(), node -> read(node, false));
-        sessions = keysMax == 0 ? Map.of() : round.ask(primaries.keySet(), this::startSession);
-        // Last here and first at the end, so that our own user is not charged for the other
-        // readings.
-        firstUsers = round.ask(primaryOf.keySet(), this::readUsers);
+        startSession =
+                List.of(
+                        "HOTKEYS",
+                        "START",
+                        "METRICS",
+                        "2",
+                        "CPU",
+                        "NET",
+                        "COUNT",
+                        Integer.toString(keysMax),
+                        "DURATION",
+                        Integer.toString(SESSION_SECONDS));
+        first = round.ask(primaryOf.keySet(), this::begin);
+    }
+
+    /// The users come last here and first at the end, so that our own user is not charged for the other readings. Measuring memory
+    /// takes long, so it comes before any counter is read.
+    private Answers begin(HostPort node) {
+        var commands = new ArrayList<List<String>>();
+        if (primaries.containsKey(node)) {
+            commands.addAll(List.of(SLOTS_WITH_MEMORY, INFO));
+            if (keysMax > 0) {
+                commands.add(startSession);
+            }
+        }
+        commands.add(USERS);
+        return Answers.ask(client, node, commands, clockNs);
+    }
+
+    private Answers finish(HostPort node) {
+        var commands = new ArrayList<>(List.of(USERS));
+        if (primaries.containsKey(node)) {
+            commands.addAll(List.of(INFO, SLOTS));
+            // If somebody else has a session running, its results are used.
+            if (Objects.requireNonNull(first.get(node)).hasSucceeded(startSession)) {
+                commands.add(STOP_SESSION);
+            }
+            if (keysMax > 0) {
+                commands.add(HOT_KEYS);
+            }
+        }
+        return Answers.ask(client, node, commands, clockNs);
     }
 
     /// {@return the load of each primary since the start, in the order of their slots}
     public List<ShardUsage> end() {
-        Map<HostPort, UserReading> lastUsers = round.ask(primaryOf.keySet(), this::readUsers);
-        Map<HostPort, ShardUsage> usage =
-                round.ask(primaries.keySet(), node -> usage(node, usersOf(node, lastUsers)));
+        Map<HostPort, Answers> last = round.ask(primaryOf.keySet(), this::finish);
         return primaries.keySet().stream()
-                .map(node -> Objects.requireNonNull(usage.get(node)))
+                .map(node ->
+                        usage(node, Objects.requireNonNull(last.get(node)), usersOf(node, last)))
                 .toList();
     }
 
-    private Map<HostPort, ShardUsage.Users> usersOf(
-            HostPort primary, Map<HostPort, UserReading> lastUsers) {
+    private Map<HostPort, ShardUsage.Users> usersOf(HostPort primary, Map<HostPort, Answers> last) {
         var users = new TreeMap<HostPort, ShardUsage.Users>();
-        lastUsers.forEach((node, last) -> {
+        last.forEach((node, answers) -> {
             if (primary.equals(primaryOf.get(node))) {
-                users.put(node, last.since(Objects.requireNonNull(firstUsers.get(node))));
+                users.put(
+                        node, users(answers).since(users(Objects.requireNonNull(first.get(node)))));
             }
         });
         return users;
     }
 
-    private ShardUsage usage(HostPort node, Map<HostPort, ShardUsage.Users> users) {
-        Reading before = Objects.requireNonNull(first.get(node));
-        Reading after = read(node, true);
-        double seconds = Math.max(1, after.atNs() - before.atNs()) / 1e9;
+    private ShardUsage usage(HostPort node, Answers last, Map<HostPort, ShardUsage.Users> users) {
+        Answers earlier = Objects.requireNonNull(first.get(node));
+        Reading before = read(earlier, SLOTS_WITH_MEMORY);
+        Reading after = read(last, SLOTS);
+        double seconds = Math.max(1, last.atNs() - earlier.atNs()) / 1e9;
         String problem = before.problem().isEmpty() ? after.problem() : before.problem();
         List<HotKey> keys = List.of();
         try {
-            keys = keysMax == 0 ? keys : hotKeys(node);
+            keys = keysMax == 0 ? keys : hotKeys(last.to(HOT_KEYS));
         } catch (NodeException e) {
             problem =
                     problem.isEmpty() ? "no hot keys: " + e.textOrMissingRight("hotkeys") : problem;
@@ -123,8 +167,10 @@ public final class LoadSample {
         Map<Integer, Usage> slotsBefore = before.slots();
         Map<Integer, Usage> slots = slotsBefore == null ? null : after.slots();
         if (slotsBefore != null && slots != null) {
-            slots.replaceAll((slot, counters) ->
-                    counters.perSecondSince(slotsBefore.getOrDefault(slot, Usage.NONE), seconds));
+            slots.replaceAll((slot, counters) -> {
+                Usage start = slotsBefore.getOrDefault(slot, Usage.NONE);
+                return counters.perSecondSince(start, seconds).withMemory(start.memoryBytes());
+            });
         }
         return new ShardUsage(
                 Objects.requireNonNull(primaries.get(node)),
@@ -138,17 +184,20 @@ public final class LoadSample {
                 problem);
     }
 
-    private UserReading readUsers(HostPort node) {
-        return UserReading.of(client, node, clockNs);
+    private static UserReading users(Answers answers) {
+        try {
+            return UserReading.of(Info.parse(answers.to(USERS).string()), answers.atNs());
+        } catch (NodeException _) {
+            // The health checks report a node that does not answer.
+            return new UserReading(0, Map.of(), "INFO has failed");
+        }
     }
 
-    private Reading read(HostPort node, boolean withMemory) {
+    private static Reading read(Answers answers, List<String> slotCommand) {
         Usage total = null;
         Long dataBytes = null;
-        long atNs = clockNs.getAsLong();
         try {
-            Map<String, String> info = client.info(node);
-            atNs = clockNs.getAsLong();
+            Map<String, String> info = Info.parse(answers.to(INFO).string());
             total =
                     new Usage(
                             (double) Info.number(info, "total_commands_processed", 0),
@@ -159,23 +208,15 @@ public final class LoadSample {
                             Info.number(info, "used_memory", 0));
             long dataset = Info.number(info, "used_memory_dataset", -1);
             dataBytes = dataset < 0 ? null : dataset;
-            return new Reading(
-                    atNs,
-                    total,
-                    dataBytes,
-                    slots(
-                            withMemory
-                                    ? client.ask(node, "CLUSTER", "SLOT-LOAD", "MEMORY")
-                                    : client.ask(node, "CLUSTER", "SLOT-LOAD")),
-                    "");
+            return new Reading(total, dataBytes, slots(answers.to(slotCommand)), "");
         } catch (NodeException e) {
             return new Reading(
-                    atNs,
                     total,
                     dataBytes,
                     null,
                     e.reason() == NodeException.Reason.OTHER
-                            ? node + " runs Redis or Valkey, which does not count commands by slot"
+                            ? answers.node()
+                                    + " runs Redis or Valkey, which does not count commands by slot"
                             : e.text());
         }
     }
@@ -204,35 +245,9 @@ public final class LoadSample {
         return slots;
     }
 
-    /// {@return whether the session is ours} If somebody else has one running, its results are used.
-    private boolean startSession(HostPort node) {
-        try {
-            Reply _ =
-                    client.ask(
-                            node,
-                            "HOTKEYS",
-                            "START",
-                            "METRICS",
-                            "2",
-                            "CPU",
-                            "NET",
-                            "COUNT",
-                            Integer.toString(keysMax),
-                            "DURATION",
-                            Integer.toString(SESSION_SECONDS));
-            return true;
-        } catch (NodeException _) {
-            // HOTKEYS GET reports any lasting error.
-            return false;
-        }
-    }
-
-    private List<HotKey> hotKeys(HostPort node) throws NodeException {
-        if (sessions.getOrDefault(node, false)) {
-            Reply _ = client.ask(node, "HOTKEYS", "STOP");
-        }
+    private static List<HotKey> hotKeys(Reply sessions) {
         var keys = new ArrayList<HotKey>();
-        for (Reply session : client.ask(node, "HOTKEYS", "GET").list()) {
+        for (Reply session : sessions.list()) {
             Map<String, Reply> fields = session.fields();
             Reply none = new Reply.Nil();
             double perSecond =

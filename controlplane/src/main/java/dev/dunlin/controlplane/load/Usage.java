@@ -19,6 +19,10 @@ public record Usage(
                 memoryBytes);
     }
 
+    Usage withMemory(long bytes) {
+        return new Usage(commands, cpu, bytesIn, bytesOut, keys, bytes);
+    }
+
     private static double rise(double before, double after) {
         return after >= before ? after - before : after;
     }

@@ -1,31 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.load;
 
-import dev.dunlin.base.cluster.HostPort;
-import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.UserCounters;
-import dev.dunlin.controlplane.nodeclient.NodeClient;
-import dev.dunlin.controlplane.nodeclient.NodeException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongSupplier;
 
 /// The counters of a node's users at one moment.
 ///
 /// @param unavailable why there are none, in the same words for every node; else empty
 record UserReading(long atNs, Map<String, UserCounters> users, String unavailable) {
-    /// Asks the node, and blocks.
-    static UserReading of(NodeClient client, HostPort node, LongSupplier clockNs) {
-        try {
-            String text = client.ask(node, "INFO", UserCounters.SECTION).string();
-            return of(Info.parse(text), clockNs.getAsLong());
-        } catch (NodeException _) {
-            // The health checks report a node that does not answer.
-            return new UserReading(0, Map.of(), "INFO has failed");
-        }
-    }
-
     static UserReading of(Map<String, String> info, long atNs) {
         var users = new HashMap<String, UserCounters>();
         UserCounters.of(info).forEach(user -> users.put(user.name(), user));

@@ -22,6 +22,9 @@ final class FakeCommands {
         if (other != null) {
             return other;
         }
+        if (words.equals(List.of("INFO", "default"))) {
+            return new Reply.Text("");
+        }
         StoredConfiguration stored = node.stored;
         return switch (stored == null ? "" : words.get(0) + " " + words.get(1)) {
             case "STOREDCONFIG GET" -> new Reply.Text(Objects.requireNonNull(stored).text());

@@ -6,11 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.UserCounters;
 import dev.dunlin.controlplane.load.LatencyReader;
+import dev.dunlin.controlplane.load.LoadSample;
 import dev.dunlin.controlplane.load.ShardUsage;
 import dev.dunlin.controlplane.load.UserUsage;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.Reply;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +52,30 @@ class LoadMeasurementTest {
 
             assertThat(UserUsage.of(shards)).singleElement().matches(user -> user.denials() > 0);
             assertThat(UserUsage.unavailable(shards)).isEmpty();
+        }
+    }
+
+    @Test
+    void givenNodesThatTakeLongForEachRoundTrip_whenMeasured_thenEachIsAskedTwice()
+            throws Exception {
+        try (var harness = new Harness(temp, cluster)) {
+            ClusterSnapshot snapshot = harness.changes.snapshot();
+            var calls = new ConcurrentHashMap<Object, Integer>();
+            var counting =
+                    (NodeClient)
+                            Proxy.newProxyInstance(
+                                    getClass().getClassLoader(),
+                                    new Class<?>[] {NodeClient.class},
+                                    (_, method, args) -> {
+                                        calls.merge(args[0], 1, Integer::sum);
+                                        return method.invoke(harness.changes.client(), args);
+                                    });
+
+            var _ =
+                    new LoadSample(counting, harness.changes.known().round(), () -> 0, snapshot, 5)
+                            .end();
+
+            assertThat(calls.values()).isNotEmpty().containsOnly(2);
         }
     }
 

@@ -40,6 +40,20 @@ public final class LoadView {
                         "SHARD", "SLOTS", "OPS/S", "", "CPU", "IN/S", "OUT/S", "DATA", "OVERHEAD");
         for (ShardLoad shard : load.getShardsList()) {
             Usage usage = shard.getUsage();
+            if (usage.equals(Usage.getDefaultInstance()) && !shard.getProblem().isEmpty()) {
+                // Zeros would say that a node is idle when it is too busy to answer.
+                shards.row(
+                        shard.getPrimaryAddress(),
+                        shard.getSlotCount(),
+                        "?",
+                        "",
+                        "?",
+                        "?",
+                        "?",
+                        "?",
+                        "?");
+                continue;
+            }
             long overheadBytes = Math.max(0, usage.getMemoryBytes() - shard.getDataBytes());
             shards.row(
                     shard.getPrimaryAddress(),
