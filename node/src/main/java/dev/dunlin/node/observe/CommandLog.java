@@ -37,13 +37,15 @@ public final class CommandLog {
     /// @param arguments cut to the limits above
     /// @param peer the client as `ip:port`
     /// @param clientName as CLIENT SETNAME gave it, or empty
+    /// @param user one character for each byte
     public record Entry(
             long id,
             long timeSeconds,
             long value,
             List<byte[]> arguments,
             String peer,
-            String clientName) {
+            String clientName,
+            String user) {
         public Entry {
             arguments = Collections.unmodifiableList(new ArrayList<>(arguments));
         }
@@ -60,7 +62,7 @@ public final class CommandLog {
     }
 
     private static long heapBytes(Entry entry) {
-        long bytes = (long) ENTRY_BYTES + entry.clientName.length();
+        long bytes = (long) ENTRY_BYTES + entry.clientName.length() + entry.user.length();
         for (byte[] argument : entry.arguments) {
             bytes += ARGUMENT_BYTES + argument.length;
         }
@@ -77,8 +79,14 @@ public final class CommandLog {
 
     /// Adds an entry, and drops the oldest one if there are too many.
     public void add(
-            long timeSeconds, long value, List<byte[]> arguments, String peer, String clientName) {
-        entries.addFirst(new Entry(nextId++, timeSeconds, value, arguments, peer, clientName));
+            long timeSeconds,
+            long value,
+            List<byte[]> arguments,
+            String peer,
+            String clientName,
+            String user) {
+        entries.addFirst(
+                new Entry(nextId++, timeSeconds, value, arguments, peer, clientName, user));
         heap.charge(heapBytes(entries.getFirst()));
         limit(max);
     }

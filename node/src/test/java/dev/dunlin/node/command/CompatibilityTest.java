@@ -174,6 +174,21 @@ class CompatibilityTest {
                             "bgsave",
                             "`CANCEL` is Valkey's; it has the same reply for a running and a scheduled save; no child process is forked, and the log lines about saves and damaged files are Dunlin's own"),
                     Map.entry(
+                            "acl|setuser",
+                            "an empty name, and a rule in a selector that ends with `)`, are refused, because an ACL file cannot hold them; write `[)]` instead"),
+                    Map.entry(
+                            "config|rewrite",
+                            "a directive that an included file would override moves to the end of the file; in Redis, the change is lost at the next start"),
+                    Map.entry(
+                            "slowlog|get",
+                            "`SLOWLOG GET count WITHUSERS` is Dunlin's: it adds each command's user, which is empty unless the caller has `+acl\\|users`"),
+                    Map.entry(
+                            "client|info",
+                            "it has only fields of Redis 7.4, like `ACL LOG`, because go-redis before 9.19 fails at others; `CLIENT LIST ID` has all"),
+                    Map.entry(
+                            "zadd",
+                            "a score that rounds to 0, such as `2.4e-324`, is refused as in Valkey, unless it comes from a primary or a file"),
+                    Map.entry(
                             "client|list",
                             "the fields `watch`, `io-thread` and the pipeline statistics of Redis 8.8 are missing; `capa` is Valkey's; [`wait` and `wait-ms`](../operate/troubleshooting.md#a-client-gets-no-reply) are Dunlin's; `tot-net-in` and `tot-net-out` leave out the replication stream"),
                     Map.entry(

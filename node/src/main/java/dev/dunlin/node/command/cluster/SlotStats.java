@@ -7,7 +7,6 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
-import dev.dunlin.node.command.support.KeyMemory;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.observe.SlotCounters;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -22,9 +21,6 @@ import java.util.stream.IntStream;
 ///
 /// Thread: handlers run on the node's loop.
 final class SlotStats {
-    /// How many keys one command measures to estimate memory. They are divided among the slots.
-    private static final int MEASURED_KEYS = 65_536;
-
     private static final RespError REPEATED =
             RespError.of("ERR Multiple filters of the same type are disallowed.");
     private static final RespError UNKNOWN_METRIC =
@@ -43,17 +39,17 @@ final class SlotStats {
 
     /// `SLOT-STATS SLOTSRANGE first last`, or `SLOT-STATS ORDERBY metric [LIMIT count] [ASC | DESC]`
     static void slotStats(CommandContext ctx, Args args, ReplyWriter reply) {
-        SlotSet owned = owned(ctx);
-        int[] slots;
-        if (args.is(2, "slotsrange") && args.count() == 5) {
-            slots = inOrder(owned.intersect(range(args)));
-        } else if (args.is(2, "orderby")) {
-            slots = ordered(args, inOrder(owned), metrics(ctx, owned.count()));
-        } else {
-            throw new CommandException(UNKNOWN);
+        boolean isRange = args.is(2, "slotsrange") && args.count() == 5;
+        CommandException.check(isRange || args.is(2, "orderby"), UNKNOWN);
+        SlotSet chosen = isRange ? owned(ctx).intersect(range(args)) : owned(ctx);
+        List<String> enabled = ctx.services().settings().get(Directives.CLUSTER_SLOT_STATS);
+        SlotMemory memory =
+                SlotMemory.measure(ctx, enabled.contains("mem") ? chosen : SlotSet.EMPTY);
+        if (memory == null) {
+            return;
         }
-        // Memory must be estimated from the same keys as for the order.
-        List<Metric> metrics = metrics(ctx, args.is(2, "orderby") ? owned.count() : slots.length);
+        List<Metric> metrics = metrics(ctx, enabled, memory);
+        int[] slots = isRange ? inOrder(chosen) : ordered(args, inOrder(chosen), metrics);
         reply.array(slots.length);
         for (int slot : slots) {
             reply.array(2);
@@ -72,6 +68,10 @@ final class SlotStats {
         SlotSet owned = owned(ctx);
         boolean withMemory = args.count() == 3 && args.is(2, "memory");
         CommandException.check(args.count() == 2 || withMemory, RespError.SYNTAX);
+        SlotMemory memory = SlotMemory.measure(ctx, withMemory ? owned : SlotSet.EMPTY);
+        if (memory == null) {
+            return;
+        }
         SlotCounters load = ctx.services().observation().slotCounters();
         load.request(ctx.steadyMs());
         int[] slots =
@@ -80,7 +80,6 @@ final class SlotStats {
                                 ctx.keyspace().slotSize(slot) > 0
                                         || load.get(slot, SlotCounters.Counter.COMMANDS) > 0)
                         .toArray();
-        IntToLongFunction memory = withMemory ? memory(ctx, slots.length) : _ -> 0;
         reply.array(slots.length);
         for (int slot : slots) {
             reply.array(7);
@@ -90,7 +89,7 @@ final class SlotStats {
             reply.integer(load.get(slot, SlotCounters.Counter.BYTES_IN));
             reply.integer(load.get(slot, SlotCounters.Counter.BYTES_OUT));
             reply.integer(ctx.keyspace().slotSize(slot));
-            reply.integer(memory.applyAsLong(slot));
+            reply.integer(memory.bytes(slot));
         }
     }
 
@@ -102,14 +101,14 @@ final class SlotStats {
         return IntStream.range(0, Slot.COUNT).filter(slots::contains).toArray();
     }
 
-    /// {@return the metrics that `cluster-slot-stats-enabled` selects, for a command about so many slots}
-    private static List<Metric> metrics(CommandContext ctx, int slots) {
-        List<String> enabled = ctx.services().settings().get(Directives.CLUSTER_SLOT_STATS);
+    /// {@return the metrics that `cluster-slot-stats-enabled` selects}
+    private static List<Metric> metrics(
+            CommandContext ctx, List<String> enabled, SlotMemory memory) {
         SlotCounters load = ctx.services().observation().slotCounters();
         var metrics = new ArrayList<Metric>();
         metrics.add(new Metric("key-count", ctx.keyspace()::slotSize));
         if (enabled.contains("mem")) {
-            metrics.add(new Metric("memory-bytes", memory(ctx, slots)));
+            metrics.add(new Metric("memory-bytes", memory::bytes));
         }
         if (enabled.contains("cpu")) {
             metrics.add(
@@ -128,11 +127,6 @@ final class SlotStats {
                             slot -> load.get(slot, SlotCounters.Counter.BYTES_OUT)));
         }
         return metrics;
-    }
-
-    private static IntToLongFunction memory(CommandContext ctx, int slots) {
-        int keysMax = MEASURED_KEYS / Math.max(1, slots);
-        return slot -> KeyMemory.ofSlot(ctx, slot, keysMax);
     }
 
     private static SlotSet range(Args args) {

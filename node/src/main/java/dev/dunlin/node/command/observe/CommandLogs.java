@@ -141,7 +141,8 @@ final class CommandLogs {
                         value,
                         cut(command, args),
                         sender.link().peerAddress(),
-                        sender.name());
+                        sender.name(),
+                        sender.user());
     }
 
     private static List<byte[]> cut(Command command, Args args) {

@@ -7,7 +7,9 @@ import static dev.dunlin.node.command.args.Flag.ADMIN;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.SKIP_AUDIT;
 import static dev.dunlin.node.command.args.Flag.STALE;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.base.cluster.UserCounters;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
@@ -54,11 +56,18 @@ public final class SlowlogCommands {
         return ctx.services().observation().log(Kind.SLOW);
     }
 
+    /// `SLOWLOG GET [count [WITHUSERS]]`
     private static void get(CommandContext ctx, Args args, ReplyWriter reply) {
-        if (args.count() > 3) {
+        boolean withUsers = args.count() == 4 && args.is(3, "withusers");
+        if (args.count() > 3 && !withUsers) {
             throw new CommandException(RespError.wrongSubcommand(args.text(1), "SLOWLOG"));
         }
-        write(slowlog(ctx), args.count() == 3 ? count(args) : ENTRIES_DEFAULT, reply);
+        write(
+                ctx,
+                slowlog(ctx),
+                args.count() >= 3 ? count(args) : ENTRIES_DEFAULT,
+                withUsers,
+                reply);
     }
 
     /// {@return how many entries the client wants; -1 means all}
@@ -70,11 +79,14 @@ public final class SlowlogCommands {
         return count < 0 ? Long.MAX_VALUE : count;
     }
 
-    private static void write(CommandLog log, long count, ReplyWriter reply) {
+    private static void write(
+            CommandContext ctx, CommandLog log, long count, boolean withUsers, ReplyWriter reply) {
+        boolean mayKnowUsers =
+                withUsers && ctx.access().info().callerMayRun(UserCounters.PERMISSION);
         List<CommandLog.Entry> entries = log.latest(count);
         reply.array(entries.size());
         for (CommandLog.Entry entry : entries) {
-            reply.array(6);
+            reply.array(withUsers ? 7 : 6);
             reply.integer(entry.id());
             reply.integer(entry.timeSeconds());
             reply.integer(entry.value());
@@ -82,6 +94,9 @@ public final class SlowlogCommands {
             entry.arguments().forEach(reply::bulk);
             reply.bulk(entry.peer());
             reply.bulk(entry.clientName());
+            if (withUsers) {
+                reply.bulk((mayKnowUsers ? entry.user() : "").getBytes(ISO_8859_1));
+            }
         }
     }
 
@@ -125,7 +140,7 @@ public final class SlowlogCommands {
 
     private static void getOfType(CommandContext ctx, Args args, ReplyWriter reply) {
         long count = count(args);
-        write(log(ctx, args), count, reply);
+        write(ctx, log(ctx, args), count, false, reply);
     }
 
     private static void lenOfType(CommandContext ctx, Args args, ReplyWriter reply) {

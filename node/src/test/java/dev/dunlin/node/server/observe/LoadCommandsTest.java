@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server.observe;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.Node;
@@ -11,6 +12,7 @@ import dev.dunlin.testkit.Opened;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -163,6 +165,40 @@ class LoadCommandsTest {
             c.call("CONFIG", "SET", "availability-zone", "a\r\nrole:slave");
 
             assertThat(call(c, "INFO server")).contains("availability_zone:a  role:slave\r\n");
+        }
+    }
+
+    @Test
+    void givenManyKeys_whenTheirMemoryIsMeasured_thenItTakesSeveralSlicesWithTheSameResult()
+            throws Exception {
+        try (var c = connect("slowlog-log-slower-than", "0", "slowlog-max-len", "1000")) {
+            int keys = 5_000;
+            c.send(
+                            IntStream.range(0, keys)
+                                    .mapToObj(i -> "SET k" + i + " v\r\n")
+                                    .collect(joining()))
+                    .skipReplies(keys);
+            c.send("MULTI\r\nCLUSTER SLOT-LOAD MEMORY\r\n").skipReplies(2);
+            String atOnce = call(c, "EXEC");
+            call(c, "SLOWLOG RESET");
+
+            assertThat("[" + call(c, "CLUSTER SLOT-LOAD MEMORY") + "]").isEqualTo(atOnce);
+            assertThat(call(c, "SLOWLOG GET -1").split("SLOT-LOAD", -1)).hasSizeGreaterThan(2);
+        }
+    }
+
+    @Test
+    void givenASlowCommand_whenAskedWithUsers_thenOnlyThoseWhoMayListUsersLearnItsUser()
+            throws Exception {
+        try (var c = connect("slowlog-log-slower-than", "0")) {
+            call(c, "ACL SETUSER jobs on nopass +@all -acl|users");
+            call(c, "AUTH jobs x");
+            call(c, "PING");
+            assertThat(call(c, "SLOWLOG GET 1 WITHUSERS")).contains("[$PING]").endsWith(" $ $]]");
+
+            call(c, "PING");
+            assertThat(TestNodes.ask(nodes.getFirst(), "SLOWLOG", "GET", "1", "WITHUSERS"))
+                    .endsWith(" $ $jobs]]");
         }
     }
 }
