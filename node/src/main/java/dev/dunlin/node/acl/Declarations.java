@@ -80,7 +80,7 @@ final class Declarations {
                                 throw problem;
                             }
 
-                            /// The load that follows will warn.
+                            // They do not stop a start.
                             @Override
                             public void warning(String ignored) {}
                         });

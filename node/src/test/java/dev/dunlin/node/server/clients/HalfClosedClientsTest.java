@@ -8,6 +8,7 @@ import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.node.server.TestShard;
 import dev.dunlin.testkit.Needs;
+import dev.dunlin.testkit.RespClient;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -68,14 +69,9 @@ class HalfClosedClientsTest {
                 var client = new RawConnection(node.port())) {
             client.call("EVAL", "for i = 1, 100000 do redis.call('SADD', 's', 'm' .. i) end", "0");
             String payload = client.call("DUMP", "s").substring(1);
-            String restore = "*4\r\n$7\r\nRESTORE\r\n$1\r\nt\r\n$1\r\n0\r\n$%d\r\n%s\r\n";
+            String restore = RespClient.request("RESTORE", "t", "0", payload);
 
-            assertThat(
-                            client.send(
-                                            restore.formatted(payload.length(), payload)
-                                                    + "SCARD t\r\n")
-                                    .rest())
-                    .isEqualTo("+OK\r\n:100000\r\n");
+            assertThat(client.send(restore + "SCARD t\r\n").rest()).isEqualTo("+OK\r\n:100000\r\n");
         }
     }
 
