@@ -186,12 +186,13 @@ class RoleChangesTest {
     void
             givenAShardWithASpareReplica_whenAPlanLeavesAnotherWithoutOne_thenItWarnsThatTheSpareMayMove()
                     throws Exception {
-        assertThat(fill().warnings()).isEmpty();
+        assertThat(fill().warnings()).singleElement().asString().contains("1 copy instead of");
         cluster.at(7005).primary = cluster.at(7003).id;
         cluster.at(7005).data = cluster.at(7003).data;
 
         assertThat(fill().warnings())
-                .singleElement()
+                .hasSize(2)
+                .first()
                 .asString()
                 .startsWith("a replica of 127.0.0.1:7003 may move to " + ADDED);
         assertThat(harness.changes.removeNode("127.0.0.1:7004").warnings())
@@ -202,6 +203,6 @@ class RoleChangesTest {
         cluster.nodes
                 .values()
                 .forEach(node -> node.configuration.put(FakeCluster.REPLICA_MIGRATION, "no"));
-        assertThat(fill().warnings()).isEmpty();
+        assertThat(fill().warnings()).singleElement().asString().contains("1 copy instead of");
     }
 }
