@@ -40,6 +40,7 @@ public final class Words {
             case NODE_HEALTH_SUSPECTED -> "suspected";
             case NODE_HEALTH_FAILED -> "failed";
             case NODE_HEALTH_UNREACHABLE -> "unreachable";
+            case NODE_HEALTH_LOADING -> "loading";
             case NODE_HEALTH_HANDSHAKE -> "handshake";
             case NODE_HEALTH_UNSPECIFIED, UNRECOGNIZED -> "unknown";
         };

@@ -208,6 +208,9 @@ final class ProtoMapper {
     }
 
     private static NodeHealth health(ClusterSnapshot snapshot, ClusterNode node) {
+        if (snapshot.isLoading(node)) {
+            return NodeHealth.NODE_HEALTH_LOADING;
+        }
         if (node.flags().isFailed()) {
             return NodeHealth.NODE_HEALTH_FAILED;
         }
