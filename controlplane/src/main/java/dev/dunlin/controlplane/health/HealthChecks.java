@@ -52,9 +52,13 @@ public final class HealthChecks {
         var survivors = new Survivors(snapshot);
         boolean needsRecovery = findings.attempt("shards", survivors::needsRecovery).orElse(false);
         Optional<Remedy> recover =
-                inventory
-                        .map(copies -> new RecoveryAdvice(survivors, copies))
-                        .flatMap(advice -> findings.attempt("recovery", advice::remedy));
+                inventory.flatMap(copies ->
+                        findings.attempt(
+                                "recovery",
+                                () ->
+                                        StandbyAdvice.insteadOf(
+                                                new RecoveryAdvice(survivors, copies).remedy(),
+                                                copies)));
         remedies =
                 new OutageRemedies(
                         survivors, needsRecovery, recover.orElse(OutageRemedies.UNDECIDED));
