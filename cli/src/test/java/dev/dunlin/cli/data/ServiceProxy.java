@@ -70,7 +70,7 @@ final class ServiceProxy implements Closeable {
                                 new BufferedInputStream(client.getInputStream()),
                                 new BufferedOutputStream(server.getOutputStream()),
                                 server,
-                                1 << 20)) {
+                                8 << 20)) {
             while (relay.read() instanceof Reply.Array request) {
                 List<String> command =
                         request.items().stream()

@@ -4,6 +4,7 @@ package dev.dunlin.backup.compare;
 import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.backup.load.model.KeyPattern;
+import dev.dunlin.backup.load.write.TemporaryKeys;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.source.PartSize;
@@ -161,13 +162,15 @@ final class ShardPass {
         } while (!cursor.equals("0") && !isStopped());
     }
 
-    /// A node also lists the keys of slots that it is importing.
+    /// A node also lists the keys of slots that it is importing, and the unfinished values of a restore or a MIGRATE.
     private boolean isChosen(String key) {
         int slot = Nodes.slot(key);
+        byte[] name = Fingerprint.blob(key).array();
         KeyPattern pattern = options.keys();
         return task.slots().contains(slot)
                 && !redirected.contains(slot)
-                && (pattern == null || pattern.matches(Fingerprint.blob(key).array()));
+                && !TemporaryKeys.isTemporary(name)
+                && (pattern == null || pattern.matches(name));
     }
 
     private void compare(int database, List<String> keys) throws IOException {

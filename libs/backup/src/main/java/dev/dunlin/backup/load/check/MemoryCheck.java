@@ -51,6 +51,9 @@ public final class MemoryCheck {
     private static final String MAY_EVICT =
             "raise maxmemory, or add --accept target-evictions, because a full cache evicts some keys";
 
+    private static final String SECOND_COPY =
+            "a merge needs room for a second copy of its largest key, so ";
+
     /// What the load is for.
     public enum Purpose {
         /// The data is that of a backup, which may be of a node that was full.
@@ -65,7 +68,8 @@ public final class MemoryCheck {
     private record Tried(Input input, DryRunOutput dryRun) {}
 
     /// @param overwritingBytes the part of `snapshotBytes` that may replace keys of the target
-    private record Measured(long snapshotBytes, long overwritingBytes) {}
+    /// @param twiceBytes the part of that which may be there beside the old values: the largest key of each input, as these run at once
+    private record Measured(long snapshotBytes, long overwritingBytes, long twiceBytes) {}
 
     private final Pass trial;
     private final Target target;
@@ -158,10 +162,12 @@ public final class MemoryCheck {
         }
 
         // A merge may replace keys. Count on that only where being wrong evicts nothing.
-        long replaced =
+        long overwritten =
                 merge && !memory.evicts()
                         ? Math.min(memory.dataBytes(), measured.overwritingBytes())
                         : 0;
+        // An old value is freed only when the new one is complete.
+        long replaced = Math.max(0, overwritten - measured.twiceBytes());
         long likely =
                 snapshotBytes == 0 ? 0 : memory.usedBytesWith(snapshotBytes) - flushed - replaced;
         long most = memory.usedBytesWith(snapshotBytes + logBytes) - flushed;
@@ -201,7 +207,10 @@ public final class MemoryCheck {
                     likely,
                     most,
                     memory.limitBytes(),
-                    memory.limitedByProcess() ? NodeMemory.MORE_PROCESS_MEMORY : Link.MORE_MEMORY);
+                    (merge && measured.twiceBytes() > 0 ? SECOND_COPY : "")
+                            + (memory.limitedByProcess()
+                                    ? NodeMemory.MORE_PROCESS_MEMORY
+                                    : Link.MORE_MEMORY));
         }
         for (var replica : smallerReplicas.entrySet()) {
             compare(
@@ -235,27 +244,30 @@ public final class MemoryCheck {
                         .toList();
         long snapshotBytes = 0;
         long overwritingBytes = 0;
+        long twiceBytes = 0;
         for (Tried each : needed) {
             DryRunOutput dryRun = each.dryRun();
             if (meter == null) {
                 meter = staging.meter(target, temporaryNode);
             }
             var phase = progress.begin("measuring for " + shard.address(), each.input().bytes());
-            long bytes =
+            MemoryMeter.Size size =
                     meter.measure(
                             each.input(),
                             slots,
                             options,
                             hasLog() ? Pass.Log.HIDDEN : Pass.Log.NONE,
                             phase);
+            long bytes = size.bytes();
             if (target.isCluster()) {
                 bytes += (long) SLOT_BYTES * dryRun.slots().intersect(slots).count();
             }
             bytes = (long) (bytes * dryRun.writtenShare());
             snapshotBytes += bytes;
             overwritingBytes += dryRun.mayOverwrite() ? bytes : 0;
+            twiceBytes += dryRun.mayOverwrite() ? size.largestKeyBytes() : 0;
         }
-        return new Measured(snapshotBytes, overwritingBytes);
+        return new Measured(snapshotBytes, overwritingBytes, twiceBytes);
     }
 
     /// It only warns, because the file's size differs much from that in memory. A flush frees no space before the next rewrite.

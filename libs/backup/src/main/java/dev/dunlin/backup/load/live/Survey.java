@@ -108,7 +108,8 @@ public final class Survey {
                 input.read(new Replay(pass, input, dryRun), phase);
                 target.requireDatabases(dryRun.databases());
                 memoryBytes +=
-                        meter.measure(input, SlotSet.ALL, pass.options(), Pass.Log.NONE, phase);
+                        meter.measure(input, SlotSet.ALL, pass.options(), Pass.Log.NONE, phase)
+                                .bytes();
             } catch (BackupException e) {
                 note(e);
             }

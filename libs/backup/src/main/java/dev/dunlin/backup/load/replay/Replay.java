@@ -11,6 +11,7 @@ import dev.dunlin.backup.load.write.DeferredExpiry;
 import dev.dunlin.backup.load.write.KeyWriter;
 import dev.dunlin.backup.load.write.Output;
 import dev.dunlin.backup.load.write.Target;
+import dev.dunlin.backup.load.write.TemporaryKeys;
 import dev.dunlin.backup.log.CommandText;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.base.cluster.LogPosition;
@@ -27,6 +28,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -61,8 +63,7 @@ public final class Replay {
     private final ValueCommands commands = new ValueCommands(this::send);
     private final ValueRebuild values;
 
-    private final KeyWriter keys;
-
+    private @Nullable KeyWriter writer;
     private byte[] presentKey = {};
     private String history = "";
     private long offset = -1;
@@ -76,7 +77,6 @@ public final class Replay {
         this.pass = pass;
         this.input = input;
         this.out = out;
-        this.keys = new KeyWriter(out);
         this.log = new LogReplay(pass, input, out);
         this.values =
                 new ValueRebuild(
@@ -209,7 +209,9 @@ public final class Replay {
             return;
         }
         boolean expired = expires && entry.expireAtMs() < System.currentTimeMillis();
-        if (expired && pass.log() == Pass.Log.NONE) {
+        // Only a log can finish a value that another tool was writing.
+        if ((expired || (expires && TemporaryKeys.isTemporary(key)))
+                && pass.log() == Pass.Log.NONE) {
             pass.tally().expired().increment();
             return;
         }
@@ -226,27 +228,42 @@ public final class Replay {
             out.sketch(slot, sketch.bytes());
         }
         watcher.writing(entry);
-        keys.select(database, slot);
-        KeyWriter.Value value =
-                name -> {
-                    values.write(name, entry, reader);
-                    if (expires) {
-                        commands.command("PEXPIREAT", name, entry.expireAtMs());
-                    }
-                };
-        // A module's value is refused, and the error must have its real name.
-        if (pass.keepsExisting(slot) && module == null) {
-            if (!expires && entry.value() instanceof RdbValue.StringBytes(byte[] bytes)) {
-                commands.command("SETNX", key, bytes);
-            } else {
-                keys.writeIfAbsent(key, value);
-            }
-        } else if (pass.options().merges() || input.repeatsKeys()) {
-            keys.replace(key, entry.value() instanceof RdbValue.StringBytes, value);
-        } else {
-            value.write(key);
+        writer = out.open(new KeyWriter.Key(database, slot, key, existing(slot, entry.value())));
+        values.write(entry, reader);
+        if (expires) {
+            commands.command("PEXPIREAT", key, entry.expireAtMs());
         }
+        if (!writer.finish()) {
+            requireEvictionAccepted(key);
+        }
+        writer = null;
         pass.tally().keys().increment();
+    }
+
+    private KeyWriter.Existing existing(int slot, RdbValue value) {
+        if (pass.keepsExisting(slot)) {
+            return KeyWriter.Existing.KEPT;
+        }
+        return (pass.options().merges() || input.repeatsKeys())
+                        && !(value instanceof RdbValue.StringBytes)
+                ? KeyWriter.Existing.REPLACED
+                : KeyWriter.Existing.NONE;
+    }
+
+    /// A full cache may evict an unfinished value like any key. In a merge, that would leave the old value instead of none.
+    private void requireEvictionAccepted(byte[] key) throws IOException {
+        if (pass.options().merges()
+                || !pass.options().accepts(OmissionKind.TARGET_EVICTIONS)
+                || pass.target().sum(info -> info.number("evicted_keys")) == 0) {
+            throw new BackupException(
+                    BackupException.Kind.FAILED,
+                    "the key "
+                            + CommandText.shown(key)
+                            + " was not written, because its unfinished copy in the target was evicted or deleted, or got no data for "
+                            + TemporaryKeys.TTL.toMinutes()
+                            + " minutes",
+                    "raise maxmemory if the target evicts keys, and run the command again");
+        }
     }
 
     private void requireLoadable(byte[] key, RdbValue.Json document) throws BackupException {
@@ -316,6 +333,6 @@ public final class Replay {
         } else if (DeferredExpiry.isShifted(fieldTimeMs)) {
             lose(OmissionKind.SHIFTED_TTLS, presentKey);
         }
-        keys.send(pass.timed(words));
+        Objects.requireNonNull(writer).send(pass.timed(words));
     }
 }

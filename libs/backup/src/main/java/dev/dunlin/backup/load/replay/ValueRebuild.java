@@ -53,7 +53,7 @@ public final class ValueRebuild {
     private final int wholeStreamBytesMax;
     private final Runnable onInexact;
 
-    /// The real name of the key that is being written.
+    /// The key that is being written.
     private byte[] sourceKey = {};
 
     /// @param source the name of the file, for errors
@@ -75,10 +75,9 @@ public final class ValueRebuild {
     }
 
     /// Passes on the commands for the entry that `reader` has just read.
-    ///
-    /// @param key the entry's key, or another name in its slot
-    public void write(byte[] key, RdbRecord.Entry entry, RdbReader reader) throws IOException {
-        sourceKey = entry.key();
+    public void write(RdbRecord.Entry entry, RdbReader reader) throws IOException {
+        byte[] key = entry.key();
+        sourceKey = key;
         switch (entry.value()) {
             case RdbValue.StringBytes(byte[] bytes) -> commands.command("SET", key, bytes);
             case LongString string -> {

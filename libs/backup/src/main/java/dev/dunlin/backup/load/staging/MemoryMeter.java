@@ -16,8 +16,10 @@ import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.cluster.NodeMemory;
+import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.formats.rdb.RdbRecord;
+import dev.dunlin.formats.rdb.ValueCommands;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -42,6 +44,12 @@ public final class MemoryMeter {
     /// The directives that decide how a value is stored.
     private static final Pattern ENCODING =
             Pattern.compile("(hash|list|set|zset)-max-(listpack|intset)-.*|stream-node-max-.*");
+
+    /// The margin of a node has room for a second copy of a smaller key.
+    private static final long LARGE_KEY_BYTES = 256 << 10;
+
+    /// The memory of some keys, and that of the largest one; 0 if all are small.
+    public record Size(long bytes, long largestKeyBytes) {}
 
     private final Target node;
     private final long partBytes;
@@ -72,15 +80,16 @@ public final class MemoryMeter {
     /// {@return the memory of the keys that a load with these options takes from some slots} A log after the snapshot does not count.
     ///
     /// @param log unless it is none, keys that have expired count too, because the log may need them
-    public long measure(
+    public Size measure(
             Input input, SlotSet slots, LoadOptions options, Pass.Log log, Progress.Phase phase)
             throws IOException {
         var pass = new Pass(node, options.forMeasuring(), true, log, null, new LoadCounts());
         try (var out = new Pipelines(node)) {
             var parts = new Parts(out);
             input.read(new Replay(pass, new SlotsOfInput(input, slots), parts, parts), phase);
+            parts.endKey();
             parts.endPart();
-            return parts.totalBytes;
+            return new Size(parts.totalBytes, parts.largestKeyBytes);
         } catch (BackupException e) {
             if (!e.next().equals(Link.MORE_MEMORY)) {
                 throw e;
@@ -121,6 +130,9 @@ public final class MemoryMeter {
         /// What was written since the node was last asked for its memory.
         private DataSize unmeasured = new DataSize();
 
+        private byte[] key = {};
+        private DataSize keySize = new DataSize();
+        private long largestKeyBytes;
         private int database;
         private long totalBytes;
 
@@ -131,12 +143,34 @@ public final class MemoryMeter {
 
         @Override
         public void writing(RdbRecord.Entry entry) throws IOException {
+            endKey();
+            key = entry.key();
             if (entry.db() != database
                     || (unmeasured.bytes() > partBytes / CHECKS_IN_PART
                             && usedBytes() > partBytes)) {
                 endPart();
             }
             database = entry.db();
+        }
+
+        /// Asks for the memory of the last key, if it may be the largest.
+        void endKey() throws IOException {
+            if (keySize.memoryBytesMax() > Math.max(LARGE_KEY_BYTES, largestKeyBytes)) {
+                out.send(
+                        0,
+                        Slot.ofKey(key),
+                        new Pipelines.Request(
+                                ValueCommands.words("MEMORY", "USAGE", key, "SAMPLES", 0),
+                                this::takeKeySize));
+            }
+            keySize = new DataSize();
+        }
+
+        private boolean takeKeySize(Object reply) {
+            if (reply instanceof String bytes && !bytes.isEmpty()) {
+                largestKeyBytes = Math.max(largestKeyBytes, Long.parseLong(bytes));
+            }
+            return false;
         }
 
         private long usedBytes() throws IOException {
@@ -153,11 +187,13 @@ public final class MemoryMeter {
         @Override
         public void sketch(int slot, long bytes) {
             unmeasured.addSketch(bytes);
+            keySize.addSketch(bytes);
         }
 
         @Override
         public void rebuild(int ofSource, int slot, List<byte[]> command) throws IOException {
             unmeasured.addRebuilding(command);
+            keySize.addRebuilding(command);
             out.rebuild(0, slot, command);
         }
 

@@ -36,11 +36,12 @@ public interface Output {
         send(database, slot, command);
     }
 
-    /// Sends the commands that replace one key, which take effect together.
-    default void rebuildTogether(List<Write> writes) throws IOException {
-        for (Write write : writes) {
-            rebuild(write.database, write.slot, write.command);
+    /// {@return what takes the commands of a snapshot's key} By default they pass as they are, which is right only where no client sees them.
+    default KeyWriter open(KeyWriter.Key key) throws IOException {
+        if (key.existing() == KeyWriter.Existing.REPLACED) {
+            rebuild(key.database(), key.slot(), ValueCommands.words("UNLINK", key.name()));
         }
+        return command -> rebuild(key.database(), key.slot(), command);
     }
 
     /// Has one shard run logged commands as a replica would. They take effect together. See [Target#appliesLogs].

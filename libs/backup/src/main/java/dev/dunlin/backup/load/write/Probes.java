@@ -48,6 +48,11 @@ public final class Probes {
         return isPermitted(link, "CLUSTER", "DURABILITY", "STATUS");
     }
 
+    /// {@return whether the user may write a key of this slot that does not look like those of an application}
+    static boolean allowsAnyKey(Link link, int slot) throws IOException {
+        return isPermitted(link, "PEXPIRE", new TemporaryKeys().inSlot(slot), "never");
+    }
+
     /// Held slots are refused only after the check for different slots.
     static boolean allowsCrossSlot(Link link) throws IOException {
         return !(link.attempt("EXISTS", "a", "b") instanceof Link.Refusal(String why))
@@ -62,11 +67,15 @@ public final class Probes {
         servers.ask(
                 shard.address(),
                 link -> {
+                    // Without transactions, the commands of a key would run one by one.
+                    link.call("MULTI");
+                    link.call("DISCARD");
                     // With these arguments, none of the commands could change anything.
                     if (queued(
                                                     link,
                                                     "EXPIRE",
-                                                    KeyWriter.temporaryName(shard.slots().next(0)),
+                                                    new TemporaryKeys()
+                                                            .inSlot(shard.slots().next(0)),
                                                     "never")
                                             .orElse("")
                                     instanceof Link.Refusal refusal

@@ -7,6 +7,7 @@ import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
+import dev.dunlin.base.cluster.NodeMemory;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.base.cluster.SlotSet;
@@ -64,8 +65,10 @@ public final class Target {
     private final Map<String, Optional<KeyPlaces>> commands = new ConcurrentHashMap<>();
     private final Set<Integer> databases = ConcurrentHashMap.newKeySet();
     private final Map<Integer, RequestLimit> limits = new ConcurrentHashMap<>();
+    private final Map<Integer, Boolean> anyKeyAllowed = new ConcurrentHashMap<>();
     private volatile @Nullable Boolean crossSlot;
     private volatile @Nullable Boolean applies;
+    private volatile @Nullable Boolean hides;
 
     public Target(Servers servers) throws IOException {
         this(servers, servers.shards(), Scope.of(SlotSet.ALL));
@@ -136,6 +139,40 @@ public final class Target {
             applies = all;
         }
         return all;
+    }
+
+    /// {@return whether no client can ever see a value that is written in pieces} That is so in a temporary node, and in held slots
+    /// unless a node may evict the first pieces. An eviction fails a load that replays a log.
+    boolean hidesPieces() throws IOException {
+        Boolean all = hides;
+        if (all == null) {
+            all = scope.replica() || (scope.serial() != 0 && holdsWithoutEviction());
+            hides = all;
+        }
+        return all;
+    }
+
+    private boolean holdsWithoutEviction() throws IOException {
+        for (Shard shard : shards) {
+            Map<String, String> info = servers.info(shard).fields();
+            if (!info.containsKey(SlotHold.SERIAL_FIELD) || NodeMemory.of(info).evicts()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// {@return whether the user may write keys of any name to the owner of a slot}
+    boolean allowsAnyKey(int slot) throws IOException {
+        Boolean allowed = anyKeyAllowed.get(owner(slot));
+        if (allowed == null) {
+            allowed =
+                    servers.ask(
+                            shards.get(owner(slot)).address(),
+                            link -> Probes.allowsAnyKey(link, slot));
+            anyKeyAllowed.put(owner(slot), allowed);
+        }
+        return allowed;
     }
 
     /// A shard that has survived has newer libraries than the backup.
@@ -209,7 +246,7 @@ public final class Target {
             limit =
                     servers.ask(
                             shards.get(owner(slot)).address(),
-                            link -> link.requestLimit(KeyWriter.temporaryName(slot)));
+                            link -> link.requestLimit(new TemporaryKeys().inSlot(slot)));
             limits.put(owner(slot), limit);
         }
         return limit;
