@@ -2,6 +2,7 @@
 package dev.dunlin.backup.feed;
 
 import dev.dunlin.backup.load.replay.ValueRebuild;
+import dev.dunlin.backup.load.write.TemporaryKeys;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Notices;
 import dev.dunlin.backup.run.Parallel;
@@ -27,7 +28,6 @@ import dev.dunlin.formats.replication.RequestLimit;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -40,8 +40,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: the follower's. The download and the reading have threads of their own.
 final class StaleSlotCopy implements Closeable {
-    private static final int CHUNK_BYTES = 256 << 10;
-
     private static final int WHOLE_STREAM_BYTES_MAX = 64 << 20;
 
     /// @param keys how many each slot has
@@ -60,12 +58,6 @@ final class StaleSlotCopy implements Closeable {
 
     /// Used by the download, and then by the reading.
     private long bytes;
-
-    // Used by the reading.
-    private List<Write> chunk = new ArrayList<>();
-    private long chunkBytes;
-    private int database;
-    private int slot;
 
     /// @param limits see [Sink#requestLimits]
     StaleSlotCopy(
@@ -111,7 +103,7 @@ final class StaleSlotCopy implements Closeable {
                     record = reader.next()) {
                 if (record instanceof RdbRecord.Entry entry) {
                     try {
-                        values.write(entry.key(), entry, reader);
+                        values.write(entry, reader);
                     } catch (BackupException e) {
                         refusals.putIfAbsent(Slot.ofKey(entry.key()), e);
                     }
@@ -179,8 +171,11 @@ final class StaleSlotCopy implements Closeable {
     void read(SlotSet slots, Runnable onChunk) {
         reading =
                 new Task<>(() -> {
-                    readAll(slots, onChunk);
-                    passChunk(onChunk);
+                    readAll(
+                            slots,
+                            new CopyChunks(
+                                    limits == null ? null : new TemporaryKeys(),
+                                    chunk -> pass(chunk, onChunk)));
                     return true;
                 });
     }
@@ -195,16 +190,10 @@ final class StaleSlotCopy implements Closeable {
         return reading != null && reading.isDone() && reading.result() && chunks.isEmpty();
     }
 
-    private void readAll(SlotSet slots, Runnable onChunk) throws IOException {
-        ValueCommands.Sink sink =
-                command ->
-                        add(
-                                new Write.OnKeys(database, slot, ValueCommands.arrays(command)),
-                                onChunk);
-        var commands = new ValueCommands(sink);
+    private void readAll(SlotSet slots, CopyChunks out) throws IOException {
         ValueRebuild values =
                 rebuild(
-                        sink,
+                        command -> out.addPiece(ValueCommands.arrays(command)),
                         () ->
                                 notices.repeated(
                                         "warning: a stream of more than 64 MiB, or of more than one request of the standby, is copied without the pending entries whose ids XSETID has left above its last id"));
@@ -213,41 +202,28 @@ final class StaleSlotCopy implements Closeable {
                     !(record instanceof RdbRecord.End);
                     record = reader.next()) {
                 if (record instanceof RdbRecord.Function(byte[] source)) {
-                    add(
+                    out.addOnSlots(
                             new Write.OnSlots(
                                     0,
                                     slots,
-                                    ValueCommands.words("FUNCTION", "LOAD", "REPLACE", source)),
-                            onChunk);
+                                    ValueCommands.words("FUNCTION", "LOAD", "REPLACE", source)));
                 } else if (record instanceof RdbRecord.Entry entry
                         && slots.contains(Slot.ofKey(entry.key()))) {
-                    database = entry.db();
-                    slot = Slot.ofKey(entry.key());
-                    values.write(entry.key(), entry, reader);
-                    if (entry.expireAtMs() != RdbRecord.Entry.NEVER) {
-                        commands.command("PEXPIREAT", entry.key(), entry.expireAtMs());
-                    }
+                    out.beginKey(entry.db(), Slot.ofKey(entry.key()));
+                    values.write(entry, reader);
+                    out.endKey(entry.key(), entry.expireAtMs());
                 }
             }
         }
+        out.pass();
     }
 
-    private void add(Write write, Runnable onChunk) throws IOException {
-        chunk.add(write);
-        chunkBytes += RequestLimit.bytesOf(write.words());
-        if (chunkBytes >= CHUNK_BYTES) {
-            passChunk(onChunk);
-        }
-    }
-
-    private void passChunk(Runnable onChunk) throws IOException {
+    private void pass(List<Write> chunk, Runnable onChunk) throws IOException {
         try {
             chunks.put(chunk);
         } catch (InterruptedException _) {
             throw Parallel.interrupted();
         }
-        chunk = new ArrayList<>();
-        chunkBytes = 0;
         onChunk.run();
     }
 
