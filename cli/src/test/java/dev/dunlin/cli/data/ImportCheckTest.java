@@ -174,8 +174,8 @@ class ImportCheckTest {
                         single.clusterctl(
                                 1,
                                 "import",
-                                log("MULTI", "SET x 1", "LPUSH a 1", "EXEC"),
-                                "--merge",
+                                log("MULTI", "SET a 1", "LPUSH a 1", "EXEC"),
+                                "--flush",
                                 "--yes"))
                 .contains("WRONGTYPE");
     }

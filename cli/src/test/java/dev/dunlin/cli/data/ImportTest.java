@@ -124,6 +124,19 @@ class ImportTest {
     }
 
     @Test
+    void givenKeysOfTheSameNames_whenALogIsMerged_thenItsResultReplacesThem() throws IOException {
+        target.run("RPUSH list old", "SET count 10 EX 1000", "SET own 1");
+
+        target.clusterctl(
+                0, "import", log("RPUSH list a", "RPUSH list b", "INCR count"), "--merge", "--yes");
+
+        assertThat(target.run("LRANGE list 0 -1").lines()).containsExactly("a", "b");
+        assertThat(target.run("GET count")).isEqualTo("1");
+        assertThat(target.run("TTL count")).isEqualTo("-1");
+        assertThat(target.run("GET own")).isEqualTo("1");
+    }
+
+    @Test
     void givenALogThatRenamesAnExcludedKey_whenImported_thenTheFinalNamesDecide()
             throws IOException {
         Path log = log("SET tmp:1 a", "SET b b", "RENAME tmp:1 a", "RENAME b tmp:2", "SET tmp:3 c");

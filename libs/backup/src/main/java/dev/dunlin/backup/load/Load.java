@@ -480,12 +480,15 @@ public final class Load {
         trial.tally().omissions().all().forEach(omission -> warnOfOmission(omission.text()));
         losses.all().forEach(loss -> warnOfOmission(loss.text()));
         InputOverlap.requireNone(inputs, dryRuns.stream().map(DryRunOutput::slots).toList());
+        boolean hasLog = purpose == Purpose.COPY && trial.tally().commands().sum() > 0;
+        if (hasLog && options.merges()) {
+            throw new NeedsStaging("its commands would mix with the values that the target has");
+        }
         LoadedLibraries.conflicts(
                         inputs.stream().map(Input::name).toList(),
                         dryRuns.stream().map(DryRunOutput::libraries).toList(),
                         trial.tally().losses())
                 .forEach(progress::note);
-        boolean hasLog = purpose == Purpose.COPY && trial.tally().commands().sum() > 0;
         var memory =
                 new MemoryCheck(
                         trial, hasLog ? Purpose.COPY_WITH_WRITES : purpose, staging, progress);
