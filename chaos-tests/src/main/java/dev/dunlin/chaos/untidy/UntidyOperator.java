@@ -134,6 +134,7 @@ final class UntidyOperator {
                                 .valueStream()
                                 .skip(1)
                                 .map(JsonNode::asText)
+                                .map(word -> word.equals("PATTERN") ? "*" : word)
                                 .toList())
                 .filter(words -> words.indexOf(verb) == 0)
                 .distinct()
@@ -194,10 +195,8 @@ final class UntidyOperator {
     ///
     /// @param migrated whether slots have migrated. The offsets of one shard say nothing about another
     void settleCopies(Supplier<UntidyRules.Contents> contents, boolean migrated) {
-        for (List<String> printed : advised("set-aside")) {
-            commands.add(printed.get(1));
-            List<String> words =
-                    printed.stream().map(word -> word.equals("PATTERN") ? "*" : word).toList();
+        for (List<String> words : advised("set-aside")) {
+            commands.add(words.get(1));
             if (!words.contains("merge")) {
                 require(with(words, "--yes"));
                 continue;

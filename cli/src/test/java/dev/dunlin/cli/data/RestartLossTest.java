@@ -65,6 +65,7 @@ class RestartLossTest {
                         .valueStream()
                         .map(JsonNode::asText)
                         .skip(1)
+                        .map(word -> word.equals("PATTERN") ? "order:1" : word)
                         .toList();
         var result = shop.cli().run(Programs.words(words.toArray(), more));
         assertThat(result.status()).as(result.err()).isZero();
@@ -88,7 +89,8 @@ class RestartLossTest {
                 .contains("lacks the lost writes")
                 .doesNotContain("Deleted");
         assertThat(shop.clusterctl(0, "backup", place, "--keep", 1)).containsOnlyOnce("Deleted");
-        shop.clusterctl(0, "restore", place, "--only-missing");
+        assertThat(shop.clusterctl(4, "restore", place, "--only-missing")).contains("is held");
+        shop.clusterctl(0, "restore", place, "--only-missing", "--accept", "held-backup");
         shop.kill();
         shop.restart();
 
@@ -96,7 +98,7 @@ class RestartLossTest {
 
         assertThat(shop.run("GET order:1") + shop.run("GET order:2")).isEqualTo("openpaid");
         assertThat(json("backup", place, "--keep", 1).findPath("deleted")).hasSize(1);
-        assertThat(followAdvice()).contains("Would write 0 keys");
+        assertThat(followAdvice()).contains("Would write 1 key");
         shop.clusterctl(0, "accept-data-loss", shop.address(), "--yes");
         shop.clusterctl(0, "check");
         JsonNode resolved = json("backup", place, "--keep", 1);
