@@ -5,11 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
+import dev.dunlin.base.names.HostNames;
+import dev.dunlin.base.names.NamedSockets;
 import dev.dunlin.formats.resp.MalformedReplyException;
 import dev.dunlin.formats.resp.Reply;
 import dev.dunlin.formats.resp.RespClient;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -35,7 +38,11 @@ final class RespConnection implements AutoCloseable {
         Optional<String> password = login.password();
         Socket socket = login.socket();
         try {
-            var target = new InetSocketAddress(server.host(), server.port());
+            List<InetAddress> addresses = HostNames.Source.SYSTEM.lookUp(server.host());
+            var target =
+                    new InetSocketAddress(
+                            NamedSockets.choose(addresses, server.port(), TIMEOUT_MS),
+                            server.port());
             client = RespClient.connect(socket, target, TIMEOUT_MS, REPLY_MAX);
             if (password.isPresent() && !exchange("AUTH", password.get()).equals("OK")) {
                 throw new IOException("the password in " + login.passwordFile() + " is refused");

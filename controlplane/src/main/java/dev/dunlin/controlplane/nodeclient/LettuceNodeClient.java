@@ -17,6 +17,8 @@ import dev.dunlin.base.cluster.RecentDenial;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.names.HostNames;
+import dev.dunlin.base.names.NamedSockets;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.NodeClient.MigrationStatus;
 import dev.dunlin.controlplane.nodeclient.NodeClient.SlotState;
@@ -33,7 +35,7 @@ import io.lettuce.core.output.ValueListOutput;
 import io.lettuce.core.protocol.CommandArgs;
 import io.lettuce.core.protocol.CommandType;
 import io.lettuce.core.protocol.ProtocolKeyword;
-import java.net.InetAddress;
+import java.io.IOException;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -192,9 +194,16 @@ public final class LettuceNodeClient implements NodeClient {
         String address;
         try {
             // MEET takes numeric addresses only.
-            address = Hosts.text(InetAddress.getByName(peer.host()));
+            address =
+                    Hosts.text(
+                            NamedSockets.choose(
+                                    HostNames.Source.SYSTEM.lookUp(peer.host()),
+                                    peer.port(),
+                                    (int) SystemResolvers.TRIAL_TIMEOUT.toMillis()));
         } catch (UnknownHostException _) {
             throw new NodeException(peer, Reason.UNREACHABLE, "unknown host " + peer.host());
+        } catch (IOException e) {
+            throw ConnectFailures.explain(peer, e, false);
         }
         status(node, cluster("MEET").add(address).add(peer.port()).add(busPort));
     }

@@ -33,6 +33,10 @@ class DialerTest {
                             switch (name) {
                                 case "slow.example" -> slowAnswer.join();
                                 case "quick.example" -> List.of(InetAddress.getLoopbackAddress());
+                                case "two.example" ->
+                                        List.of(
+                                                InetAddress.ofLiteral("::1"),
+                                                InetAddress.ofLiteral("127.0.0.1"));
                                 default -> throw new UnknownHostException(name);
                             },
                     2);
@@ -51,6 +55,17 @@ class DialerTest {
                         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMs)
                         .handler(new ChannelInboundHandlerAdapter());
         return loop.submit(() -> Dialer.connect(bootstrap, host, port, names)).get();
+    }
+
+    @Test
+    void givenAServerOnOnlyTheSecondAddress_whenItsNameIsDialed_thenItConnects() throws Exception {
+        try (var server = new ServerSocket(0, 9, InetAddress.ofLiteral("127.0.0.1"))) {
+            ChannelFuture connected = dial("two.example", server.getLocalPort(), LONG_MS).await();
+
+            assertThat(connected.cause()).isNull();
+            assertThat(connected.channel().remoteAddress())
+                    .isEqualTo(server.getLocalSocketAddress());
+        }
     }
 
     @Test

@@ -3,13 +3,14 @@ package dev.dunlin.backup.server;
 
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.names.HostNames;
+import dev.dunlin.base.names.NamedSockets;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
@@ -33,7 +34,7 @@ final class Wire implements Closeable {
     private final HostPort address;
     private final boolean usesTls;
     private final int silenceMs;
-    private final Socket socket = new Socket();
+    private final Socket socket;
     private final InputStream in;
     private final OutputStream out;
     private final ByteBuffer received = ByteBuffer.allocate(BUFFER_BYTES).limit(0);
@@ -49,13 +50,13 @@ final class Wire implements Closeable {
         this.address = address;
         this.usesTls = tls != null;
         try {
-            socket.connect(
-                    new InetSocketAddress(address.host(), address.port()),
-                    Math.min(CONNECT_MS, silenceMs));
-            socket.setTcpNoDelay(true);
-            socket.setSoTimeout(silenceMs);
+            socket =
+                    NamedSockets.connect(
+                            this::newSocket,
+                            HostNames.Source.SYSTEM.lookUp(address.host()),
+                            address.port(),
+                            silenceMs == 0 ? CONNECT_MS : Math.min(CONNECT_MS, silenceMs));
         } catch (IOException e) {
-            socket.close();
             throw new BackupException(
                     BackupException.Kind.UNSETTLED,
                     "no server answers at " + address + ": " + e.getMessage(),
@@ -64,6 +65,13 @@ final class Wire implements Closeable {
         Socket top = tls == null ? socket : secured(tls, name);
         in = top.getInputStream();
         out = top.getOutputStream();
+    }
+
+    private Socket newSocket() throws IOException {
+        var fresh = new Socket();
+        fresh.setTcpNoDelay(true);
+        fresh.setSoTimeout(silenceMs);
+        return fresh;
     }
 
     private Socket secured(SSLContext tls, String name) throws IOException {
