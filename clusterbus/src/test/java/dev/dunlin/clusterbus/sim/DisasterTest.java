@@ -13,10 +13,12 @@ import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.engine.VoterSet;
 import dev.dunlin.clusterbus.model.ClusterHealth;
 import dev.dunlin.clusterbus.model.Location;
+import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -193,15 +195,74 @@ class DisasterTest {
                 });
     }
 
-    /// @param subset a bit for each node that is lost
-    private static void loseAndRecover(SimCluster cluster, int subset, boolean othersCrash) {
-        cluster.trace.say(cluster.clock, "--", "--- subset " + Integer.toBinaryString(subset));
+    /// A primary is cut off for up to three node timeouts, so its replica may be at any step of an election when the keepers are lost.
+    @Test
+    void givenACutOffPrimary_whenItsKeepersAreLostAndReplaced_thenNoWriteIsLost() {
+        Seeds.forEachSeed(
+                Repetition.of(30, 1000),
+                seed -> {
+                    SimCluster cluster = start(seed, 3, VoterSet.ALL, true, true);
+                    var random = new SplittableRandom(seed);
+                    Map<ShardId, SlotSet> shards = slotsByShard(cluster);
+                    SimNode primary = cluster.node(0);
+                    long timeoutMs = primary.config.nodeTimeoutMs();
+                    write(cluster);
+                    List<SimNode> lost =
+                            cluster.nodes().stream()
+                                    .filter(node -> recordOf(primary).hasKeeper(node.id()))
+                                    .limit(2)
+                                    .toList();
+                    cluster.isolate(primary);
+                    cluster.runFor(random.nextLong(3 * timeoutMs));
+                    lost.forEach(cluster::powerOff);
+                    cluster.runFor(random.nextLong(timeoutMs));
+                    cluster.healAll();
+                    cluster.runFor(3 * timeoutMs);
+
+                    new Rescuer(cluster, lost).recover(shards);
+
+                    write(cluster);
+                });
+    }
+
+    private static Map<ShardId, SlotSet> slotsByShard(SimCluster cluster) {
         Map<ShardId, SlotSet> shards = new TreeMap<>();
         cluster.nodes().stream()
                 .filter(SimNode::serves)
                 .forEach(node -> shards.put(node.shard(), node.slots()));
+        return shards;
+    }
+
+    private static ShardRecord recordOf(SimNode node) {
+        return requireNonNull(node.view().inSync().record());
+    }
+
+    /// A loss is counted if all members are lost, or if one is and no majority of the keepers can say that the others are in sync.
+    private static void assertLossesCounted(
+            SimCluster cluster, ShardRecord before, List<SimNode> lost) {
+        long members = lost.stream().filter(node -> before.hasMember(node.id())).count();
+        long keepers = lost.stream().filter(node -> before.hasKeeper(node.id())).count();
+        ShardRecord after = recordOf(cluster.requireServing(before.slots().next(0)));
+        boolean mayHaveLost = members == before.members().size() || (members > 0 && keepers > 1);
+        if ((after.lossesAccepted() > 0) != mayHaveLost) {
+            throw cluster.failure("wrong count of losses: " + before + " became " + after);
+        }
+        if (members == 0) {
+            assertThat(after.members()).containsExactlyInAnyOrderElementsOf(before.members());
+        }
+    }
+
+    /// @param subset a bit for each node that is lost
+    private static void loseAndRecover(SimCluster cluster, int subset, boolean othersCrash) {
+        cluster.trace.say(cluster.clock, "--", "--- subset " + Integer.toBinaryString(subset));
+        Map<ShardId, SlotSet> shards = slotsByShard(cluster);
         List<SimNode> lost =
                 cluster.nodes().stream().filter(node -> (subset >> node.index & 1) == 1).toList();
+        List<ShardRecord> records =
+                cluster.nodes().stream()
+                        .filter(node -> cluster.lossless.isOn && !othersCrash && node.serves())
+                        .map(DisasterTest::recordOf)
+                        .toList();
         lost.forEach(cluster::powerOff);
         if (othersCrash) {
             List<SimNode> others =
@@ -214,6 +275,7 @@ class DisasterTest {
         new Rescuer(cluster, lost).recover(shards);
 
         List<Write> recovered = write(cluster);
+        records.forEach(before -> assertLossesCounted(cluster, before, lost));
         lost.forEach(cluster::restart);
         long untilMs = cluster.nowMs() + 5_000;
         cluster.runUntil(

@@ -73,7 +73,9 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
         void takingOver(ClusterCommand.FailoverMode mode);
 
         /// An operator has told this node to lead its lossless shard, whatever it lacks.
-        void acceptingLoss();
+        ///
+        /// @param before the view before that command
+        void acceptingLoss(ClusterView before);
 
         void pauseWrites(long untilMs);
 
@@ -232,6 +234,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
 
     /// Carries out a CLUSTER command; its result is visible in [#view] at once.
     public CommandResult execute(ClusterCommand command) {
+        ClusterView before = view();
         boolean wasReplica = !isPrimary();
         CommandResult result = bus.execute(command);
         refreshView();
@@ -241,7 +244,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
         if (command instanceof ClusterCommand.Failover(var mode)) {
             orders.takingOver(mode);
         } else if (command instanceof ClusterCommand.AcceptLoss) {
-            orders.acceptingLoss();
+            orders.acceptingLoss(before);
         } else if (command instanceof ClusterCommand.LeaveShard && wasReplica) {
             orders.leftShard();
         } else if (command instanceof ClusterCommand.SetSlotMigrating(int slot, String _)) {

@@ -84,6 +84,9 @@ final class ClusterOrders implements ClusterMember.Orders {
     /// Whether an operator has accepted a loss here, and the node has neither begun a history nor got another primary since.
     private boolean lossAccepted;
 
+    /// The count of losses in the shard's record before that. It rises only if this node may lack a write.
+    private long lossesBefore;
+
     /// The end of the current pause for a planned failover, or 0.
     private long pauseEndMs;
 
@@ -358,10 +361,10 @@ final class ClusterOrders implements ClusterMember.Orders {
 
     /// Unless a loss is accepted, the keepers of a lossless shard give a term only to a member of the in-sync set.
     private Promotions.Loss lossBy(ClusterView view) {
-        if (lossAccepted) {
+        ShardRecord record = view.inSync().record();
+        if (lossAccepted && (record == null || record.lossesAccepted() != lossesBefore)) {
             return Promotions.Loss.ACCEPTED;
         }
-        ShardRecord record = view.inSync().record();
         return record != null && record.lossless()
                 ? Promotions.Loss.NONE
                 : Promotions.Loss.POSSIBLE;
@@ -427,7 +430,11 @@ final class ClusterOrders implements ClusterMember.Orders {
     }
 
     @Override
-    public void acceptingLoss() {
+    public void acceptingLoss(ClusterView before) {
+        ShardRecord record = before.inSync().record();
+        if (!lossAccepted) {
+            lossesBefore = record == null ? -1 : record.lossesAccepted();
+        }
         lossAccepted = true;
     }
 

@@ -44,7 +44,7 @@ final class KeeperChoice {
                 && (record.nextKeepers().isEmpty() || isReachable(record.nextKeepers(), core));
     }
 
-    private static boolean isReachable(List<NodeId> nodes, Core core) {
+    static boolean isReachable(List<NodeId> nodes, Core core) {
         long reachable =
                 nodes.stream()
                         .map(core.table::find)

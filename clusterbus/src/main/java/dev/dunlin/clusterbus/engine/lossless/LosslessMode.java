@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.lossless;
 
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.engine.links.HeaderComposer;
@@ -117,10 +118,15 @@ public final class LosslessMode {
     }
 
     /// Starts the shard from this node, whatever it may lack. If the keepers do not answer, new ones are chosen.
+    ///
+    /// The record counts a loss only if there may be one; see [LostKeepers] and [Terms].
     public CommandResult acceptLoss() {
         ShardRecord record = core.records.mine();
         if (record == null) {
             return CommandResult.error("This shard is not in lossless mode");
+        }
+        if (KeeperChoice.isReachable(terms.replacingKeepers(), core)) {
+            return CommandResult.OK;
         }
         boolean hasKeepers = KeeperChoice.areReachable(record, core);
         Node primary = core.myself().primary;
@@ -129,6 +135,13 @@ public final class LosslessMode {
         if (isLed || (terms.held() != null && hasKeepers)) {
             return CommandResult.error(
                     "This shard has a working primary, so there is no loss to accept");
+        }
+        ShardRecord held = terms.held();
+        if (held != null && LostKeepers.areTheOnlyLoss(core, held, record)) {
+            List<NodeId> chosen = keepers.choose();
+            core.info("changing keepers from=" + record.keepers() + " to=" + chosen);
+            terms.claim(new Terms.Claim(Terms.Purpose.KEEPERS, null, chosen, _ -> {}));
+            return CommandResult.OK;
         }
         core.warn(
                 "an operator accepts the loss of writes: this node becomes the only member of the in-sync set members="

@@ -35,7 +35,13 @@ public final class Terms {
         /// An asynchronous primary begins to switch lossless mode on.
         SWITCH,
         /// An operator accepts that this node may lack writes.
-        LOSS
+        LOSS,
+        /// The holder of the term goes on with its members, and with new keepers in place of lost ones.
+        KEEPERS;
+
+        boolean isOrdered() {
+            return this == LOSS || this == KEEPERS;
+        }
     }
 
     /// One wish to win a term, over all its attempts.
@@ -99,9 +105,14 @@ public final class Terms {
         return claim != null;
     }
 
-    /// Begins to win a term. Does nothing while we hold or claim one, except for an accepted loss, which restarts it.
+    /// {@return the keepers that are to replace lost ones while the members stay; empty unless that is under way}
+    List<NodeId> replacingKeepers() {
+        return claim != null && claim.purpose() == Purpose.KEEPERS ? claim.newKeepers() : List.of();
+    }
+
+    /// Begins to win a term. Does nothing while we hold or claim one, except for an operator's order, which restarts it.
     public void claim(Claim wanted) {
-        if ((held == null && claim == null) || wanted.purpose() == Purpose.LOSS) {
+        if ((held == null && claim == null) || wanted.purpose().isOrdered()) {
             giveUp();
             claim = wanted;
             claimIfDue();
@@ -157,7 +168,9 @@ public final class Terms {
             return;
         }
         List<NodeId> newKeepers = claim == null ? List.of() : claim.newKeepers();
-        writer.claim(accepted && !newKeepers.isEmpty() ? STEP_WITHOUT_KEEPERS : 1, newKeepers);
+        boolean withoutKeepers =
+                claim != null && claim.purpose().isOrdered() && !newKeepers.isEmpty();
+        writer.claim(withoutKeepers ? STEP_WITHOUT_KEEPERS : 1, newKeepers);
     }
 
     private void promised(long term) {
@@ -195,16 +208,28 @@ public final class Terms {
                             newest == null ? 0 : newest.lossesAccepted());
         }
         if (won.purpose() == Purpose.LOSS) {
-            ShardRecord restarted = newest.restartedFrom(me);
-            return won.newKeepers().isEmpty()
-                    ? restarted
-                    : restarted.withKeepers(won.newKeepers(), List.of());
+            return afterLoss(newest, me, won.newKeepers());
+        }
+        if (won.purpose() == Purpose.KEEPERS) {
+            return newest.primary().equals(me.node()) && newest.members().contains(me)
+                    ? newest.withKeepers(won.newKeepers(), List.of())
+                    : null;
         }
         if (newest.lossless()
                 && (!newest.members().contains(me) || won.purpose() == Purpose.SWITCH)) {
             return null;
         }
         return won.replaced() == null ? newest : newest.withoutMember(won.replaced());
+    }
+
+    /// No loss is counted if the shard's own keepers confirm that this node is a member, because it then has every committed write.
+    private static ShardRecord afterLoss(ShardRecord newest, Member me, List<NodeId> newKeepers) {
+        if (!newKeepers.isEmpty()) {
+            return newest.restartedFrom(me).withKeepers(newKeepers, List.of());
+        }
+        return newest.lossless() && newest.members().contains(me)
+                ? newest.withMembers(List.of(me))
+                : newest.restartedFrom(me);
     }
 
     private void write(ShardRecord record) {
