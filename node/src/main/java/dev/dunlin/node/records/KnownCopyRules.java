@@ -6,6 +6,7 @@ import dev.dunlin.base.cluster.KnownCopy;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.AnnouncedSize;
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeView;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +52,7 @@ final class KnownCopyRules {
                 view.nodes().values().stream()
                         .filter(node ->
                                 node.connected() && !node.isDown() && node.announcedMs() > 0)
-                        .flatMap(node -> placeOf(node).stream())
+                        .flatMap(node -> placeOf(node.address()).stream())
                         .collect(Collectors.toSet());
         return stored.stream()
                 .filter(copy ->
@@ -59,10 +60,10 @@ final class KnownCopyRules {
                 .toList();
     }
 
-    private static Optional<String> placeOf(NodeView node) {
-        return node.address().ip().isEmpty() || node.address().port() == 0
+    private static Optional<String> placeOf(NodeAddress address) {
+        return address.ip().isEmpty() || address.port() == 0
                 ? Optional.empty()
-                : Optional.of(new HostPort(node.address().ip(), node.address().port()).toString());
+                : Optional.of(new HostPort(address.ip(), address.port()).toString());
     }
 
     /// {@return the stored copies, and the last size of each primary that has stopped serving}
@@ -114,7 +115,10 @@ final class KnownCopyRules {
                 size != null
                         ? size.heardMs()
                         : node.announcedMs() > 0 ? node.announcedMs() : view.asOfMs();
-        return placeOf(node)
+        // The size is still true when another node has taken the address, but no files are left
+        // there.
+        NodeAddress former = kind == KnownCopy.Kind.LAST_SERVED ? node.lostAddress() : null;
+        return placeOf(former == null ? node.address() : former)
                 .map(place ->
                         new KnownCopy(
                                 kind,

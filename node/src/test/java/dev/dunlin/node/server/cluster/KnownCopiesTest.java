@@ -82,6 +82,28 @@ class KnownCopiesTest {
     }
 
     @Test
+    void givenAPrimaryThatIsLost_whenABlankNodeTakesItsAddress_thenItsLastSizeIsStillShown()
+            throws Exception {
+        int lostPort = Ports.free();
+        Node lost = start("lost", lostPort);
+        Node other = start("other", otherPort);
+        share(lost, other);
+        Await.until("its size is known", () -> hasHeardOfKeys(other, 2));
+        lost.close();
+
+        start("blank", lostPort);
+
+        Await.until(
+                "it has lost its address", () -> line(other, "CLUSTER NODES").contains("noaddr"));
+        Await.until(
+                "its last size is shown",
+                () -> !known(other, KnownCopy.Kind.LAST_SERVED).isEmpty());
+        KnownCopy size = known(other, KnownCopy.Kind.LAST_SERVED).getFirst();
+        assertThat(size.place()).isEqualTo("127.0.0.1:" + lostPort);
+        assertThat(size.keysIn(SlotSet.ALL)).isEqualTo(2);
+    }
+
+    @Test
     void givenAPrimaryThatIsLost_whenAnotherNodeRestarts_thenItStillKnowsItsAddressAndSize()
             throws Exception {
         int lostPort = Ports.free();
