@@ -119,7 +119,7 @@ def shard_lost_with_archive(book: Runbook) -> None:
     book.paste("recover")
     book.paste("replica")
     book.watch("verify")
-    book.expect(cluster.ctl("events"), "loss-accepted")
+    book.expect(cluster.ctl("events"), "loss-accepted", "that has the writes up to")
     cluster.read_back()
 
 

@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane.health;
 
 import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.health.Finding.Check;
 import dev.dunlin.controlplane.health.Finding.Severity;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
@@ -27,7 +28,7 @@ final class DisasterChecks {
                                 Check.SHARD_LOST,
                                 Severity.ERROR,
                                 "slots " + shard.primary().slots(),
-                                "every node that has them is down: " + names(durability.nodes()),
+                                absence(survivors, durability.nodes()),
                                 remedy));
             } else if (survivors.lacksKeepers(durability) && !survivors.lacksMajority()) {
                 findings.add(keepersLost(survivors, durability, remedy));
@@ -43,6 +44,19 @@ final class DisasterChecks {
                     new Finding(Check.MAJORITY_LOST, Severity.ERROR, "cluster", evidence, remedy));
         }
         return findings;
+    }
+
+    private static String absence(Survivors survivors, List<ClusterNode> nodes) {
+        List<String> taken =
+                nodes.stream()
+                        .flatMap(node -> survivors.takenAddressOf(node).stream())
+                        .map(HostPort::toString)
+                        .sorted()
+                        .toList();
+        return taken.size() == nodes.size()
+                ? "every node that had them is gone, and a new node without their keys has its address: "
+                        + String.join(", ", taken)
+                : "every node that has them is down: " + names(nodes);
     }
 
     /// Without its keepers, a shard can neither elect a primary nor drop a member that is down.

@@ -47,7 +47,9 @@ final class NextFailureChecks {
                         "only %d of %d voters are up, so the cluster stops if one more fails"
                                 .formatted(voters.size() - down, voters.size()),
                         Remedy.WATCH.noting(
-                                "start or replace the nodes that are down before you stop another")));
+                                new Survivors(snapshot).needsRecovery()
+                                        ? "stop no other node before the outage has ended"
+                                        : "start or replace the nodes that are down before you stop another")));
     }
 
     private static Finding finding(FailoverObstacles.Obstacle obstacle) {

@@ -133,6 +133,9 @@ final class OutageRemedies {
 
     /// Without an address, `add-node` starts a node of the local cluster.
     static Remedy addReplica(ClusterSnapshot snapshot, ClusterNode primary) {
+        if (new Survivors(snapshot).needsRecovery()) {
+            return Remedy.NONE.noting("add a replica when the cluster serves all slots again");
+        }
         Remedy add = Remedy.clusterctl("add-node --replica --primary", primary.name());
         return isLocal(snapshot, primary)
                 ? add

@@ -5,6 +5,7 @@ import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.controlplane.inventory.Copy;
 import dev.dunlin.controlplane.inventory.Inventory;
@@ -111,14 +112,30 @@ record RecoveryAdvice(Survivors survivors, Inventory inventory) {
         List<String> names =
                 survivors.silent().stream()
                         .filter(node ->
-                                !survivors.isReplaced(node) && !survivors.isDeclaredLost(node))
+                                survivors.takenAddressOf(node).isEmpty()
+                                        && !survivors.isDeclaredLost(node))
                         .map(ClusterNode::name)
                         .toList();
+        List<String> taken =
+                survivors.silent().stream()
+                        .flatMap(node -> survivors.takenAddressOf(node).stream())
+                        .map(HostPort::toString)
+                        .sorted()
+                        .toList();
+        if (names.isEmpty() && !taken.isEmpty()) {
+            return "new nodes without the data run in place of the missing ones"
+                    + listed(taken)
+                    + ", so a start does not help; if the old files are left, restart these nodes with them instead of recovering";
+        }
         return "first start the nodes that are down"
-                + (names.isEmpty() || names.size() > NAMES_MAX
-                        ? ""
-                        : " (" + String.join(", ", names) + ")")
+                + listed(names)
                 + ", which keeps all data that they have stored; recover only if they are gone for good";
+    }
+
+    private static String listed(List<String> names) {
+        return names.isEmpty() || names.size() > NAMES_MAX
+                ? ""
+                : " (" + String.join(", ", names) + ")";
     }
 
     private static boolean hasNewestSurvivor(ShardCopies shard) {

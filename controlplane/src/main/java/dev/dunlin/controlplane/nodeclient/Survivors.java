@@ -95,6 +95,15 @@ public record Survivors(ClusterSnapshot snapshot) {
         return isSilentBecause(node, Fact.REPLACED) || snapshot.emptyNodeAt(node).isPresent();
     }
 
+    /// {@return the last address of a silent member if another node runs there now} That may be an empty one, or a spare that has joined.
+    public Optional<HostPort> takenAddressOf(ClusterNode node) {
+        return snapshot.emptyNodeAt(node)
+                .or(() -> snapshot.lastAddressOf(node))
+                .filter(address ->
+                        !answers(node)
+                                && (isReplaced(node) || snapshot.answered(address).isPresent()));
+    }
+
     private boolean isSilentBecause(ClusterNode node, Fact fact) {
         return snapshot.silence(node.address()).filter(failure -> failure.shows(fact)).isPresent();
     }
@@ -185,6 +194,24 @@ public record Survivors(ClusterSnapshot snapshot) {
     /// {@return whether a lossless shard cannot write its record}
     public boolean lacksKeepers(ShardDurability shard) {
         return !hasKeepersWithout(shard, this::isDown);
+    }
+
+    /// {@return whether a lossless shard needs new keepers, and certainly has all acknowledged writes}
+    ///
+    /// Only a node of the shard could have won a later term than its primary, and it would say so.
+    public boolean hasLostOnlyKeepers(ShardDurability shard) {
+        return lacksKeepers(shard)
+                && shard.atPrimary().holdsTerm()
+                && shard.nodes().stream()
+                        .allMatch(node ->
+                                DurabilityStatus.of(snapshot, node).term() <= shard.newest().term())
+                && answersWithItsData(shard);
+    }
+
+    /// {@return whether all nodes of a lossless shard answer, and each member still has the data with which it joined the in-sync set}
+    public boolean answersWithItsData(ShardDurability shard) {
+        return shard.nodes().stream().allMatch(node -> answers(node) && !isLoading(node))
+                && shard.inSync().size() == shard.newest().members().size();
     }
 
     /// {@return whether the in-sync set that the shard's survivors name is known to be the newest}

@@ -10,6 +10,7 @@ import dev.dunlin.base.cluster.CopyAge;
 import dev.dunlin.base.cluster.DataLineage;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.KnownCopy;
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
@@ -18,7 +19,10 @@ import dev.dunlin.controlplane.inventory.Inventory;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot.Report;
 import dev.dunlin.controlplane.nodeclient.NodeException;
+import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.nodeclient.Survivors;
+import dev.dunlin.controlplane.workflow.plan.AcceptedLoss;
+import dev.dunlin.controlplane.workflow.plan.NodeProbe;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Recover;
 import dev.dunlin.controlplane.workflow.plan.Refused;
@@ -32,6 +36,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What `check` advises when nodes on other machines are down. The nodes 4 to 6 are the replicas of 1 to 3, and all vote.
 class OutageAdviceTest {
@@ -258,6 +264,108 @@ class OutageAdviceTest {
 
         assertThat(String.join("\n", plan(Recover.Missing.REFUSE).warnings()))
                 .contains("slots 0-5460: acknowledged writes may be lost. 192.0.2.4:6379 (");
+    }
+
+    private List<String> lossesOfFirstShard() throws Refused {
+        return AcceptedLoss.of(plan(Recover.Missing.REFUSE)).stream()
+                .filter(loss -> loss.slots().contains(0))
+                .map(AcceptedLoss::text)
+                .toList();
+    }
+
+    @Test
+    void givenAShardThatHasLostOnlyKeepers_whenRecovered_thenItGetsNewOnesWithoutALoss()
+            throws Refused {
+        lossless = true;
+        lose(2, 3);
+
+        assertThat(lossesOfFirstShard()).isEmpty();
+        assertThat(plan(Recover.Missing.REFUSE).steps())
+                .map(Step::text)
+                .contains("give the shard of 192.0.2.1:6379 new keepers; it keeps all its writes");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"durability_in_sync, 0", "durability_term, 2", "loading, 1"})
+    void givenLostKeepersAndAReplicaWithOtherData_whenRecovered_thenALossIsNotRuledOut(
+            String field, String value) {
+        lossless = true;
+        lose(2, 3);
+        infoOfFour = Map.of(field, value);
+        ClusterSnapshot snapshot = snapshot();
+        ShardDurability shard = ShardDurability.all(snapshot).getFirst();
+
+        assertThat(new Survivors(snapshot).hasLostOnlyKeepers(shard)).isFalse();
+    }
+
+    @Test
+    void givenAPrimaryWithoutKeepersAndReplica_whenRecovered_thenWritesMayBeLost() throws Refused {
+        lossless = true;
+        keepers = List.of(3, 4, 5);
+        lose(4, 5);
+        infoOfAll = Map.of("db0", "keys=7");
+
+        assertThat(lossesOfFirstShard())
+                .singleElement()
+                .asString()
+                .startsWith("acknowledged writes may be lost. 192.0.2.1:6379 (7 keys)");
+    }
+
+    @Test
+    void givenARecoveryFromABackup_whenItsLossIsRecorded_thenThatHasItsTimeAndTheLastCount()
+            throws Refused {
+        restartFourWithFilesOf(10_000);
+
+        assertThat(AcceptedLoss.of(planFromBackup()))
+                .singleElement()
+                .extracting(AcceptedLoss::text)
+                .asString()
+                .contains("up to 1970-01-01T00:00:50Z", "They had 1000 keys");
+    }
+
+    @Test
+    void givenBlankNodesAtTheAddressesOfAShard_whenRecovered_thenNothingMistakesThemForTheLostOnes()
+            throws Refused {
+        lossless = true;
+        down.put(1, NodeException::replaced);
+        down.put(4, NodeException::replaced);
+        var first = new HostPort("192.0.2.1", 6379);
+        var empty =
+                Map.of(
+                        new NodeId(id(1)),
+                        first,
+                        new NodeId(id(4)),
+                        new HostPort("192.0.2.4", 6379));
+        var snapshot =
+                new ClusterSnapshot(snapshot().topology(), snapshot().reports(), Map.of(), empty);
+        var spare = new NodeProbe(first, new NodeId(id(7)), 16379, 1, 0, 0, false, Map.of());
+
+        Plan plan =
+                Recover.plan(
+                        snapshot,
+                        Plan.Kind.RECOVER,
+                        new Recover.Request(Recover.Missing.EMPTY, List.of(spare), null));
+
+        assertThat(plan.steps())
+                .map(Step::text)
+                .contains("make 192.0.2.1:6379 a replica of 11111111 (formerly 192.0.2.1:6379)");
+        assertThat(plan.warnings())
+                .noneMatch(warning -> warning.startsWith("stop "))
+                .filteredOn(warning -> warning.contains("add-node"))
+                .singleElement()
+                .asString()
+                .endsWith("clusterctl add-node 192.0.2.4:6379 --replica");
+        assertThat(HealthChecks.run(snapshot, false))
+                .noneMatch(finding -> finding.remedy().note().contains("start the nodes"))
+                .noneMatch(finding -> finding.remedy().arguments().contains("add-node"));
+    }
+
+    @Test
+    void givenAnOutage_whenAShardLacksAReplica_thenAddingOneWaitsForTheRecovery() {
+        lose(1, 4);
+        ClusterNode primary = snapshot().topology().primaries().getLast();
+
+        assertThat(OutageRemedies.addReplica(snapshot(), primary).arguments()).isEmpty();
     }
 
     @Test

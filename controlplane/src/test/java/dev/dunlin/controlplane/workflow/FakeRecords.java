@@ -167,9 +167,16 @@ public final class FakeRecords {
                         && (primary != node || hasKeepers(shard)),
                 node,
                 "This shard has a working primary, so there is no loss to accept");
-        shard.members.clear();
-        shard.members.add(node.id);
-        shard.losses++;
+        boolean member = shard.lossless && shard.members.contains(node.id);
+        boolean allFollow =
+                primary == node && shard.members.stream().allMatch(id -> cluster.byId(id).up);
+        if (!member || !(hasKeepers(shard) || allFollow)) {
+            shard.losses++;
+        }
+        if (!member || !allFollow) {
+            shard.members.clear();
+            shard.members.add(node.id);
+        }
         if (primary != node) {
             cluster.failOver(primary);
         }

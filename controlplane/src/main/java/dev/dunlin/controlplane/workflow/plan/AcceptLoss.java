@@ -68,7 +68,8 @@ public final class AcceptLoss {
                                 + node.name()
                                 + " does not have"
                                 + Phrase.ARE_LOST
-                                + " for good; the other nodes of its shard will discard them when they return")
+                                + " for good; the other nodes of its shard will discard them when they return"
+                                + DataChoice.lastSize(survivors, shard))
                 .withWarnings(warnings)
                 .withCopies(Recover.copiesOf(survivors, shard, node));
     }
@@ -113,7 +114,7 @@ public final class AcceptLoss {
                         new Step.JoinNodes(
                                 List.of(node.member()), FillPlace.peer(snapshot.topology())),
                         new Step.AttachReplica(
-                                node.member(), SlotChanges.departed(shard.primary())),
+                                node.member(), Recover.departed(survivors, shard.primary())),
                         new Step.AcceptLoss(node.member())),
                 "slots "
                         + shard.primary().slots()
@@ -121,7 +122,8 @@ public final class AcceptLoss {
                         + shard.primary().slots().count()
                         + " slots"
                         + Phrase.IS_LOST
-                        + " for good");
+                        + " for good"
+                        + DataChoice.lastSize(survivors, shard));
     }
 
     private static void requireStopped(

@@ -3,6 +3,8 @@ package dev.dunlin.controlplane.workflow.plan;
 
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.text.Phrase;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -26,10 +28,26 @@ public record AcceptedLoss(SlotSet slots, String text) {
         Stream<AcceptedLoss> replaced =
                 plan.stepsOf(Step.HoldSlots.class).stream()
                         .filter(hold -> !hold.slots().isEmpty())
-                        .map(hold ->
-                                new AcceptedLoss(
-                                        hold.slots(),
-                                        "their keys come from a backup or an archive, and any writes that it lacks are lost"));
+                        .map(AcceptedLoss::ofBackup);
         return Stream.concat(warned, replaced).toList();
+    }
+
+    private static AcceptedLoss ofBackup(Step.HoldSlots hold) {
+        Long keys = hold.lastKeys();
+        return new AcceptedLoss(
+                hold.slots(),
+                "their keys come from a backup or an archive"
+                        + (hold.backupMs() <= 0
+                                ? ""
+                                : " that has the writes up to "
+                                        + Instant.ofEpochMilli(hold.backupMs())
+                                                .truncatedTo(ChronoUnit.SECONDS))
+                        + ", and any writes that it lacks are lost"
+                        + (keys == null
+                                ? ""
+                                : ". They had "
+                                        + keys
+                                        + (keys == 1 ? " key" : " keys")
+                                        + " when they were last served"));
     }
 }

@@ -180,46 +180,61 @@ final class DataChoice {
 
     private void warnOfLoss(ShardCopies found, ClusterNode leader) {
         ShardDurability shard = found.shard().durability();
-        if (found.hasOnlyFiles()) {
+        boolean member = shard.inSync().contains(leader);
+        if (member && survivors.lacksKeepers(shard)) {
+            if (!leader.isPrimary() || !survivors.hasLostOnlyKeepers(shard)) {
+                warnOfDoubt(found, leader);
+            }
+        } else if (found.hasOnlyFiles()
+                || (found.shard().need() != Survivors.Need.NOTHING && !member)) {
             warn(
                     found,
                     "acknowledged writes that "
                             + leader.name()
                             + " does not have"
                             + Phrase.ARE_LOST
-                            + ". "
-                            + Objects.requireNonNull(found.survivor()).text()
-                            + " has restarted, so its data is as old as its files"
+                            + age(found)
                             + lastSize(found));
-        } else if (found.shard().need() != Survivors.Need.NOTHING
-                && !shard.inSync().contains(leader)) {
-            boolean farBehind =
-                    found.lastSize().filter(size -> found.isOlderThan(size.timeMs())).isPresent();
-            warn(
-                    found,
-                    "acknowledged writes that "
-                            + leader.name()
-                            + " does not have"
-                            + Phrase.ARE_LOST
-                            + (farBehind
-                                    ? ". "
-                                            + Objects.requireNonNull(found.survivor()).text()
-                                            + " is far behind"
-                                            + lastSize(found)
-                                    : ""));
-        } else if (survivors.lacksKeepers(shard) && !leader.isPrimary()) {
-            warn(
-                    found,
-                    "acknowledged writes"
-                            + Phrase.MAY_BE_LOST
-                            + ". "
-                            + Optional.ofNullable(found.survivor())
-                                    .filter(copy -> copy.place().equals(leader.name()))
-                                    .map(Copy::text)
-                                    .orElse(leader.name())
-                            + " has them all, unless only the lost keepers knew that it had left the in-sync set."
-                            + " That is likely if it was down or cut off before they failed; then start one of them instead, if you can");
         }
+    }
+
+    /// For a leader that believes that it is in sync, which no majority of its keepers can confirm.
+    private void warnOfDoubt(ShardCopies found, ClusterNode leader) {
+        warn(
+                found,
+                "acknowledged writes"
+                        + Phrase.MAY_BE_LOST
+                        + ". "
+                        + found.all().stream()
+                                .filter(copy ->
+                                        copy.kind() == Copy.Kind.NODE
+                                                && copy.place().equals(leader.name()))
+                                .findFirst()
+                                .map(Copy::text)
+                                .orElse(leader.name())
+                        + " has them all, unless only the lost keepers knew that "
+                        + (leader.isPrimary()
+                                ? "another node had taken over from it"
+                                : "it had left the in-sync set")
+                        + lastSize(found)
+                        + age(found)
+                        + ". A loss is likely if "
+                        + leader.name()
+                        + " was down or cut off before the keepers failed; then start one of them instead, if you can");
+    }
+
+    /// {@return a sentence that says why the surviving data is old; empty if nothing suggests that}
+    private static String age(ShardCopies found) {
+        if (found.survivor() == null) {
+            return "";
+        }
+        String survivor = ". " + found.survivor().text();
+        if (found.hasOnlyFiles()) {
+            return survivor + " has restarted, so its data is as old as its files";
+        }
+        return found.lastSize().filter(size -> found.isOlderThan(size.timeMs())).isPresent()
+                ? survivor + " is far behind"
+                : "";
     }
 
     private void warnOfNewerCopies(ShardCopies found) {
@@ -227,6 +242,16 @@ final class DataChoice {
         found.newerThanNodes().stream()
                 .filter(copy -> copy.timeMs() > request.backupMs())
                 .forEach(copy -> warn(found, copy.newerCopyAdvice()));
+    }
+
+    /// {@return a sentence with the shard's last known number of keys; empty if no node knows it}
+    static String lastSize(Survivors survivors, ShardDurability shard) {
+        return new Inventory(survivors.snapshot())
+                .shards().stream()
+                        .filter(found -> found.shard().primary().equals(shard.primary()))
+                        .findFirst()
+                        .map(DataChoice::lastSize)
+                        .orElse("");
     }
 
     private static String lastSize(ShardCopies found) {

@@ -4,22 +4,27 @@ package dev.dunlin.controlplane.workflow.plan;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.controlplane.inventory.Copy;
+import dev.dunlin.controlplane.inventory.Inventory;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.Holds;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The part of a recovery that keeps clients away from the slots that come from a backup (ADR 58).
 final class HoldPlan {
     private final Holds holds;
+    private final Inventory inventory;
     private final List<Step.Member> nodes = new ArrayList<>();
     private final Map<Step.Member, SlotSet> destinations = new LinkedHashMap<>();
     private final List<String> warnings = new ArrayList<>();
 
     HoldPlan(ClusterSnapshot snapshot) throws Refused {
         holds = new Holds(snapshot);
+        inventory = new Inventory(snapshot);
         for (ClusterNode node : holds.able()) {
             nodes.add(SlotChanges.member(node));
         }
@@ -73,7 +78,8 @@ final class HoldPlan {
     /// {@return the step that holds the slots to load, or that releases slots which wait for nothing; or no step}
     ///
     /// @param giveUp whether the slots that wait go on with the keys that they have
-    List<Step> steps(boolean giveUp) {
+    /// @param backupMs see [Recover.Request#backupMs]
+    List<Step> steps(boolean giveUp, long backupMs) {
         long serial = holds.newest().serial();
         if (!destinations.isEmpty()) {
             return List.of(
@@ -84,11 +90,26 @@ final class HoldPlan {
                                     .map(each ->
                                             new Step.HoldSlots.Destination(
                                                     each.getKey(), each.getValue()))
-                                    .toList()));
+                                    .toList(),
+                            backupMs,
+                            lastKeys()));
         }
         return (giveUp && !waiting().isEmpty()) || !holds.unreleased().isEmpty()
                 ? List.of(new Step.HoldSlots(nodes, serial, List.of()))
                 : List.of();
+    }
+
+    /// {@return how many keys the slots to load had when they were last served; null if that is not known for all of them}
+    private @Nullable Long lastKeys() {
+        SlotSet slots = destinations.values().stream().reduce(SlotSet.EMPTY, SlotSet::union);
+        List<Copy> sizes =
+                inventory.shards().stream()
+                        .flatMap(shard -> shard.lastSize().stream())
+                        .filter(size -> size.keys() >= 0 && slots.containsAll(size.slots()))
+                        .toList();
+        return sizes.stream().mapToInt(size -> size.slots().count()).sum() == slots.count()
+                ? sizes.stream().mapToLong(Copy::keys).sum()
+                : null;
     }
 
     List<String> warnings() {

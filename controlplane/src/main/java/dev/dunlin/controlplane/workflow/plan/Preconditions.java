@@ -261,9 +261,15 @@ public final class Preconditions {
             return null;
         }
         ShardDurability shard = ShardDurability.of(snapshot, node);
+        var survivors = new Survivors(snapshot);
+        if (step.ofKeepers()) {
+            return !survivors.lacksKeepers(shard) || survivors.answersWithItsData(shard)
+                    ? null
+                    : "a node of the shard no longer answers with its data, so writes may be lost";
+        }
         return shard.inSync().isEmpty()
                         || shard.inSync().contains(node)
-                        || node.equals(new Survivors(snapshot).shard(shard).best())
+                        || node.equals(survivors.shard(shard).best())
                 ? null
                 : shard.inSync().getFirst().name()
                         + " is back with all acknowledged writes, which would be lost";

@@ -5,6 +5,7 @@ import static dev.dunlin.base.advice.Advice.clusterctl;
 
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.OpenSlot;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Plans to serve all slots again without the nodes that are down (ADR 55).
@@ -84,7 +86,7 @@ public final class Recover {
         this.snapshot = snapshot;
         this.request = request;
         survivors = new Survivors(snapshot);
-        lost = survivors.silent().stream().map(SlotChanges::departed).toList();
+        lost = survivors.silent().stream().map(node -> departed(survivors, node)).toList();
         spares = new ArrayDeque<>(request.spares());
         hold = new HoldPlan(snapshot);
         data = new DataChoice(survivors, request, hold, warnings);
@@ -99,6 +101,7 @@ public final class Recover {
         if (shards.stream().anyMatch(recover.survivors::isStopped)) {
             recover.plan(shards);
             shards.forEach(shard -> recover.warnOfFewCopies(shard.durability()));
+            recover.nameUnusedEmptyNodes();
         } else {
             recover.finishLoad(shards);
         }
@@ -110,6 +113,16 @@ public final class Recover {
                         recover.warnings,
                         0)
                 .withCopies(recover.copies);
+    }
+
+    /// {@return a member that is gone} If another node has its address now, that address no longer names it.
+    static Step.Member departed(Survivors survivors, ClusterNode node) {
+        Step.Member member = SlotChanges.departed(node);
+        return new Step.Member(
+                member.id(),
+                member.address(),
+                member.busPort(),
+                survivors.takenAddressOf(node).orElse(null));
     }
 
     private void requireFinalState() throws Refused {
@@ -176,7 +189,7 @@ public final class Recover {
             warnings.add(
                     Advice.of(
                             "the shard of "
-                                    + shard.primary().name()
+                                    + departed(survivors, shard.primary()).name()
                                     + " will serve reads, but refuse writes until it has "
                                     + shard.newest().copiesMin()
                                     + " nodes (min-copies); after the recovery, run ",
@@ -184,12 +197,50 @@ public final class Recover {
         }
     }
 
+    /// The plan gives them no role, because a step that can fail would keep the slots down for longer.
+    private void nameUnusedEmptyNodes() {
+        List<HostPort> used =
+                steps.stream()
+                        .flatMap(step ->
+                                step instanceof Step.JoinNodes join
+                                        ? join.nodes().stream()
+                                        : Stream.empty())
+                        .map(Step.Member::address)
+                        .toList();
+        survivors.silent().stream()
+                .flatMap(node -> snapshot.emptyNodeAt(node).stream())
+                .filter(address -> !used.contains(address))
+                .distinct()
+                .sorted()
+                .forEach(address ->
+                        warnings.add(
+                                Advice.of(
+                                        "the empty node "
+                                                + address
+                                                + " is not used; after the recovery, make it a replica with ",
+                                        clusterctl("add-node", address, "--replica"))));
+    }
+
     private void warnOfSilentNodes() {
-        warnings.add(
-                Advice.of(
-                        "stop "
-                                + names(survivors.silent())
-                                + " first, and keep their files: a node that returns and reaches none of the others cannot know of this recovery, and may serve old data"));
+        // What runs at the address of a replaced member is another node, and may be the spare.
+        List<ClusterNode> stoppable =
+                survivors.silent().stream()
+                        .filter(node ->
+                                node.address() != null && survivors.takenAddressOf(node).isEmpty())
+                        .toList();
+        String risk =
+                "a node that returns and reaches none of the others cannot know of this recovery, and may serve old data";
+        if (!stoppable.isEmpty()) {
+            warnings.add(
+                    Advice.of(
+                            "stop " + names(stoppable) + " first, and keep their files: " + risk));
+        }
+        if (stoppable.size() < lost.size()) {
+            warnings.add(
+                    Advice.of(
+                            "if the files of a lost node are left elsewhere, keep them, and start no node with them now"
+                                    + (stoppable.isEmpty() ? ": " + risk : "")));
+        }
         survivors.doubt().map(Advice::of).ifPresent(warnings::add);
         List<ClusterNode> unreachable =
                 survivors.silent().stream().filter(survivors::mayStillRun).toList();
@@ -236,7 +287,7 @@ public final class Recover {
             }
         }
         hold.warnings().forEach(warning -> warnings.add(Advice.of(warning)));
-        return hold.steps(request.missing() == Missing.EMPTY);
+        return hold.steps(request.missing() == Missing.EMPTY, request.backupMs());
     }
 
     private void lead(ShardCopies found, ClusterNode best) throws Refused {
@@ -249,7 +300,10 @@ public final class Recover {
             copies.addAll(copiesOf(survivors, durability, leader));
             steps.add(
                     durability.isLossless()
-                            ? new Step.AcceptLoss(SlotChanges.member(leader))
+                            ? new Step.AcceptLoss(
+                                    SlotChanges.member(leader),
+                                    false,
+                                    leader.isPrimary() && survivors.hasLostOnlyKeepers(durability))
                             : new Step.TakeOver(SlotChanges.member(leader)));
         }
     }
@@ -355,8 +409,7 @@ public final class Recover {
         }
         steps.add(new Step.JoinNodes(List.of(spare.member()), SlotChanges.member(peer)));
         if (lossless) {
-            steps.add(
-                    new Step.AttachReplica(spare.member(), SlotChanges.departed(shard.primary())));
+            steps.add(new Step.AttachReplica(spare.member(), departed(survivors, shard.primary())));
         }
         steps.add(new Step.DeclareLost(lost));
         steps.add(

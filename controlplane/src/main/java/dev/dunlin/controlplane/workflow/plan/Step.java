@@ -55,12 +55,26 @@ public sealed interface Step {
     /// A node, by its id and its address.
     ///
     /// @param busPort port of its cluster bus
-    record Member(NodeId id, HostPort address, int busPort) {
+    /// @param formerly for a member that is gone, its last address if another node runs there now; otherwise null
+    record Member(
+            NodeId id,
+            HostPort address,
+            int busPort,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable HostPort formerly) {
+        private static final int ID_CHARS = 8;
+
         /// Stands for the port of a member that has lost its address. The host is then its hostname or its id.
         static final int NO_PORT = 1;
 
+        public Member(NodeId id, HostPort address, int busPort) {
+            this(id, address, busPort, null);
+        }
+
         /// {@return how texts call it}
         public String name() {
+            if (formerly != null) {
+                return id.value().substring(0, ID_CHARS) + " (formerly " + formerly + ")";
+            }
             return address.port() == NO_PORT ? address.host() : address.toString();
         }
     }
@@ -271,13 +285,26 @@ public sealed interface Step {
     /// Starts a stopped lossless shard from one node, whatever that node lacks.
     ///
     /// @param ofRestart whether the node serves already, and only gives up what it has lost in restarts (ADR 72)
-    record AcceptLoss(Member node, boolean ofRestart) implements Step {
+    /// @param ofKeepers whether the node is the primary of a shard that has lost only keepers, so that no write may be given up. It is no step
+    ///     of its own, because the node gets the same command, and 2.0.0 must read the journal after a rollback
+    record AcceptLoss(
+            Member node,
+            boolean ofRestart,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean ofKeepers)
+            implements Step {
         public AcceptLoss(Member node) {
             this(node, false);
         }
 
+        public AcceptLoss(Member node, boolean ofRestart) {
+            this(node, ofRestart, false);
+        }
+
         @Override
         public String text() {
+            if (ofKeepers) {
+                return "give the shard of " + node.name() + " new keepers; it keeps all its writes";
+            }
             return ofRestart
                     ? "give up the writes that " + node.name() + " has lost in a restart"
                     : "make " + node.name() + " the primary and the only member of its in-sync set";
@@ -329,8 +356,20 @@ public sealed interface Step {
     }
 
     /// Makes nodes refuse clients in the slots that wait for a backup (ADR 58). Without destinations, it releases the slots.
-    record HoldSlots(List<Member> nodes, long serial, List<Destination> destinations)
+    ///
+    /// @param backupMs the Unix time up to which the backup has the writes; 0 if it is not known
+    /// @param lastKeys how many keys the slots had when they were last served; null if it is not known
+    record HoldSlots(
+            List<Member> nodes,
+            long serial,
+            List<Destination> destinations,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long backupMs,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long lastKeys)
             implements Step {
+        public HoldSlots(List<Member> nodes, long serial, List<Destination> destinations) {
+            this(nodes, serial, destinations, 0, null);
+        }
+
         /// The slots that are to be loaded into one primary.
         public record Destination(Member node, SlotSet slots) {}
 

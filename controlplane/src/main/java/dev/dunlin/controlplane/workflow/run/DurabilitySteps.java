@@ -128,6 +128,9 @@ public final class DurabilitySteps {
                         context.client().acceptRestartLoss(address);
                         return null;
                     }
+                    if (step.ofKeepers()) {
+                        return replaceKeepers(step.node());
+                    }
                     if (leads(step.node())) {
                         return null;
                     }
@@ -147,6 +150,33 @@ public final class DurabilitySteps {
                     }
                     return address + " has not taken over yet";
                 });
+    }
+
+    /// The command is sent only while it costs no write, because the plan has not warned of a loss.
+    ///
+    /// @return what is still missing, or null
+    private @Nullable String replaceKeepers(Step.Member primary)
+            throws NodeException, Failure.StepFailed {
+        ClusterNode self = StepRunner.self(context, primary);
+        var survivors = new Survivors(context.snapshot());
+        ShardDurability shard = ShardDurability.of(survivors.snapshot(), self);
+        if (!shard.atPrimary().holdsTerm()) {
+            return shard.primary().name() + " does not hold a term";
+        }
+        if (!survivors.lacksKeepers(shard)) {
+            return null;
+        }
+        if (self.isPrimary() && survivors.hasLostOnlyKeepers(shard) && isDue()) {
+            try {
+                context.client().acceptLoss(primary.address());
+            } catch (NodeException e) {
+                // The node refuses if it has got keepers meanwhile.
+                if (!leads(primary)) {
+                    throw e;
+                }
+            }
+        }
+        return primary.address() + " has no new keepers yet";
     }
 
     private boolean leads(Step.Member node) throws NodeException, Failure.StepFailed {
