@@ -86,9 +86,6 @@ final class UpCommand implements Callable<Integer> {
     private static final long NODE_TIMEOUT_MS = 5_000;
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
 
-    /// For how long a recovery must be advised before the wait ends. Nodes that have just started may not know each other yet.
-    private static final Duration RECOVERY_DELAY = Duration.ofSeconds(15);
-
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long WARM_POLL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -201,9 +198,24 @@ final class UpCommand implements Callable<Integer> {
                 if (password.isOwn(session.environment()) && !secrets.exist()) {
                     requireLocked(state);
                 }
+                noteNonMembers(state, status);
                 report(directory, state, status, ConsoleAddress.of(connection));
             }
             return ExitCode.OK.status();
+        }
+    }
+
+    /// After a recovery, a process may run at the address of a lost node.
+    private void noteNonMembers(LocalState state, ClusterStatus status) {
+        for (int port : state.nodePorts()) {
+            if (status.getNodesList().stream().noneMatch(member -> member.getPort() == port)) {
+                String address = "127.0.0.1:" + port;
+                session.note(
+                        Advice.of(
+                                address
+                                        + " runs, but is not a member; if it is empty, add it with ",
+                                clusterctl("add-node", address, "--replica")));
+            }
         }
     }
 
@@ -407,7 +419,7 @@ final class UpCommand implements Callable<Integer> {
         long deadlineNs = System.nanoTime() + READY_TIMEOUT.toNanos();
         var waiting = new WaitNotes(session::note);
         String readyBefore = "";
-        long recoveryNs = System.nanoTime() + RECOVERY_DELAY.toNanos();
+        long unhinderedNs = System.nanoTime();
         while (true) {
             ClusterStatus status =
                     connection.call(
@@ -431,14 +443,11 @@ final class UpCommand implements Callable<Integer> {
                 return status;
             }
             readyBefore = ready ? status.getFingerprint() : "";
-            if (!needsRecovery(status)) {
-                recoveryNs = System.nanoTime() + RECOVERY_DELAY.toNanos();
-            } else if (System.nanoTime() > recoveryNs) {
-                throw new CliException(
-                        ExitCode.FAILED,
-                        "a lossless shard does not start, because its nodes may have lost acknowledged writes in a crash",
-                        "all processes run",
-                        clusterctl("recover"));
+            Optional<StartObstacle> obstacle = StartObstacle.of(status);
+            if (obstacle.isEmpty()) {
+                unhinderedNs = System.nanoTime();
+            } else if (System.nanoTime() - unhinderedNs > obstacle.get().delay().toNanos()) {
+                throw obstacle.get().failure();
             }
             waiting.still(
                     copying ? "for replicas to get their data" : "for the cluster to be healthy");
@@ -451,13 +460,6 @@ final class UpCommand implements Callable<Integer> {
             }
             LockSupport.parkNanos(POLL_NS);
         }
-    }
-
-    private static boolean needsRecovery(ClusterStatus status) {
-        return status.getFindingsList().stream()
-                .anyMatch(finding ->
-                        finding.getId().equals("SHARD_STOPPED")
-                                && finding.getRemedyArgumentsList().contains("recover"));
     }
 
     /// The nodes of an existing cluster serve while they warm up. No workflow has waited for them.
