@@ -16,6 +16,9 @@ import { badge, commandLine, muted, notice, planButton } from './widgets.js';
 const isLastResort = (finding) =>
   finding?.change?.args[0] === 'recover' && finding.id !== 'SLOTS_HELD' && !!state.status?.nodes.some((node) => !answers(node));
 
+/** Only the control plane knows whether there are nodes to start. Its note begins with that. @param {string} note */
+const firstClause = (note) => note.split('; ', 1).join('');
+
 /** @param {Change} change @param {boolean} lastResort */
 const reviewButton = (change, lastResort) =>
   planButton(change.propose ? 'Review the plan' : 'Review the options', change, lastResort ? '' : '.primary');
@@ -86,9 +89,7 @@ export function outageBanner(status, page) {
         {},
         h('p', {}, h('strong', {}, text)),
         cause && h('p', {}, `${titleOf(cause.id)} (${cause.object}): ${advised(cause.evidence, cause.advice)}`),
-        !recovering &&
-          isLastResort(cause) &&
-          h('p', {}, 'First start the nodes that are down, which keeps all data that they have stored.'),
+        !recovering && cause?.note && isLastResort(cause) && h('p', {}, `${firstClause(sentence(cause.note, cause.advice))}.`),
       ),
       h(
         'div.actions',

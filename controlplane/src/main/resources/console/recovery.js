@@ -72,12 +72,12 @@ export function dataLossCard(status) {
       h(
         'p',
         {},
-        `No node that answers has the slots ${ranges(lost.flatMap((shard) => shard.primary.slots))}. Start one of their nodes if you can.`,
+        `No node that answers has the slots ${ranges(lost.flatMap((shard) => shard.primary.slots))}. If the files of one of their nodes are left, start it with them.`,
       ),
       h(
         'p',
         {},
-        'Otherwise these slots can start empty, and the other shards keep their data. In lossless mode, each such shard needs an empty node.',
+        'Otherwise these slots can start empty, and the other shards keep their data. In lossless mode, each such shard needs an empty node. One that runs at the address of a lost node is found without being named.',
       ),
       form(
         (value) =>
