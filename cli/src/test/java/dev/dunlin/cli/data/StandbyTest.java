@@ -163,7 +163,7 @@ class StandbyTest {
         // After a gap, an empty snapshot looks like a shard that has lost its data.
         east.run(
                 "CLIENT KILL TYPE replica",
-                "CONFIG SET change-feed-backlog-size 0 repl-backlog-size 1",
+                "CONFIG SET change-feed-backlog-size 0 repl-backlog-size 1 repl-spill-limit 0",
                 "FLUSHALL");
         east.call("SET", "large", "x".repeat(4 << 20));
         east.run("DEL large");

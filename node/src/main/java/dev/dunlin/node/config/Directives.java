@@ -244,11 +244,11 @@ public final class Directives {
     public static final Setting<Long> REPL_BACKLOG_TTL = REPLICATION.mutable("repl-backlog-ttl", longInteger(0, Long.MAX_VALUE), 3600L,
             "seconds after the last replica has gone until the backlog is freed; 0 for never. In a cluster it is kept while the shard has other nodes");
     public static final Setting<Long> REPL_SPILL_LIMIT = REPLICATION.mutable("repl-spill-limit", memory(0), 4L << 30,
-            "how far a replica or a follower may lag, also during a full sync. Its part of the replication stream waits in temporary files in `dir`; 0 keeps it in memory only");
+            "how far a replica or a follower may lag, also during a full sync or while the follower is away. Its part of the replication stream waits in temporary files in `dir`; 0 keeps it in memory only");
     public static final Setting<Long> CHANGE_FEED_BACKLOG_BYTES = REPLICATION.mutable("change-feed-backlog-size", memory(0), 64L << 20,
             "the smallest backlog while an archive or a standby follows the cluster. It is capped at a sixteenth of"
                 + " `maxmemory` and three eighths of buffer memory; for more, raise `repl-backlog-size`."
-                + " A follower that misses more copies the shard again");
+                + " What a follower misses beyond it waits on disk, up to `repl-spill-limit`");
     public static final Setting<Boolean> STANDBY_ASK_PARTNER = REPLICATION.mutable("standby-ask-partner",
             yesNo(), false,
             "whether a cluster without a role fails `/active` until `clusterctl standby follow` has asked the other "

@@ -63,6 +63,11 @@ public final class DiskBudget {
         return space.isKnown() ? space.freeBytes() : -1;
     }
 
+    /// {@return whether more than the reserve was free at the last measurement}
+    public boolean hasRoom() {
+        return DiskRules.roomBytes(DiskUse.OPTIONAL, measured, dataBytes.getAsLong(), 0) > 0;
+    }
+
     /// {@return whether a copy of all data would leave the reserve free, by the last measurement}
     public boolean fitsCopyOfData() {
         long bytes = dataBytes.getAsLong();

@@ -103,6 +103,9 @@ public final class ChangeFeed {
     /// Whether the state has changed without a mark.
     private boolean unlogged;
 
+    /// When this shard has got its first slots, while no follower has reported to it; else 0.
+    private long joinedMs;
+
     private long writtenAtMs;
     private long idleAtMs;
 
@@ -166,6 +169,7 @@ public final class ChangeFeed {
     /// Called at each tick.
     public void tick() {
         replication.keepForFollowers(data.isOn() ? backlogBytes() : 0);
+        keepUnconfirmed();
         seenView = null;
         refresh();
         storedRole.tick();
@@ -182,6 +186,18 @@ public final class ChangeFeed {
         if (data.isOn() && replication.asPrimary().acks().followers() > 0 && serves()) {
             markIdle();
         }
+    }
+
+    private void keepUnconfirmed() {
+        FeedState state = data.state();
+        // Later migrations merge the arrivals, so the first time that was seen stays.
+        long arrivedMs = state.unconfirmedArrivalMs();
+        joinedMs = arrivedMs == 0 || joinedMs == 0 ? arrivedMs : joinedMs;
+        boolean active = state.pairing().role() == Pairing.Role.ACTIVE;
+        replication.keepUnconfirmed(
+                Math.max(state.archivedMs(), active ? 0 : joinedMs),
+                Math.max(state.notes().standby().untilMs(), active ? joinedMs : 0),
+                host.unixMs());
     }
 
     /// An emptied shard of a standby needs no follower to become a part of it again. It has no position, so its slots are copied.

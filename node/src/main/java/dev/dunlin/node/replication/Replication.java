@@ -11,6 +11,7 @@ import dev.dunlin.node.replication.log.ReplicationLog;
 import dev.dunlin.node.replication.log.ReplicationState;
 import dev.dunlin.node.replication.log.ReplicationStats;
 import dev.dunlin.node.replication.log.SnapshotCut;
+import dev.dunlin.node.replication.primary.KeptLog;
 import dev.dunlin.node.replication.primary.LogSpill;
 import dev.dunlin.node.replication.primary.PrimaryRole;
 import dev.dunlin.node.replication.primary.ReplicaFeeds;
@@ -42,6 +43,8 @@ public final class Replication implements Roles, AutoCloseable {
     private final ReplicationHost host;
     private final ReplicationState state;
     private final LogSpill spill;
+    private final KeptLog forArchive;
+    private final KeptLog forStandby;
     private final ReplicaFeeds feeds;
     private final PrimaryRole asPrimary;
     private final ReplicaRole asReplica;
@@ -67,6 +70,8 @@ public final class Replication implements Roles, AutoCloseable {
 
         this.state = new ReplicationState(log, random);
         this.spill = new LogSpill(log, config.outputLimit(), host, loop);
+        this.forArchive = new KeptLog("archive", log, spill, host);
+        this.forStandby = new KeptLog("standby", log, spill, host);
         this.feeds = new ReplicaFeeds(state, spill, host, loop);
         this.asPrimary = new PrimaryRole(this, state, host, feeds);
         this.asReplica = new ReplicaRole(this, state, host, loop, channels);
@@ -175,7 +180,7 @@ public final class Replication implements Roles, AutoCloseable {
         return state.stats();
     }
 
-    /// {@return bytes of the log that are on disk for lagging replicas}
+    /// {@return bytes of the log that are on disk for lagging replicas and followers}
     public long spilledBytes() {
         return spill.diskBytes();
     }
@@ -200,6 +205,19 @@ public final class Replication implements Roles, AutoCloseable {
             followersBacklogBytes = bytes;
             resizeBacklog();
         }
+    }
+
+    /// Keeps the log after the Unix times up to which the archive and the standby have all writes; 0 for one that does not exist.
+    /// Called at each tick, also on a replica.
+    public void keepUnconfirmed(long archiveMs, long standbyMs, long unixMs) {
+        long markedMs = state.takeMarkedMs();
+        forArchive.tick(archiveMs, unixMs, markedMs);
+        forStandby.tick(standbyMs, unixMs, markedMs);
+    }
+
+    /// {@return the oldest offset at which a follower can continue; -1 without a backlog}
+    public long firstOffsetForFollowers() {
+        return spill.firstOffset();
     }
 
     private void resizeBacklog() {
@@ -461,6 +479,8 @@ public final class Replication implements Roles, AutoCloseable {
     public void close() {
         asReplica.closeLink("node is stopping");
         feeds.closeAll();
+        forArchive.close();
+        forStandby.close();
         spill.close();
         log().close();
     }

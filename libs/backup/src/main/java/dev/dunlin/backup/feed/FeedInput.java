@@ -168,7 +168,7 @@ final class FeedInput implements Closeable {
             notices.info(
                     "warning: "
                             + primary.address()
-                            + " no longer has the next writes of its log, so its slots are copied again. A larger change-feed-backlog-size makes that rarer");
+                            + " no longer has the next writes of its log, so its slots are copied again. The node has restarted, or its log says which limit was reached");
         } else if (start.restart() == FeedRules.Restart.FORK) {
             notices.info(
                     "warning: "

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.feed;
 
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The marks that a primary logs while its change feed is on. Each is `REPLCONF capa NAME:TEXT`, which Redis, Valkey and earlier
@@ -23,7 +24,15 @@ public final class FeedMarks {
     /// The capability with which a follower announces itself.
     public static final String FOLLOWER = "dunlin-follower";
 
+    private static final Pattern DIGITS = Pattern.compile("\\d{1,18}");
+
     private FeedMarks() {}
+
+    /// {@return the time of a [#TIME] or an [#IDLE] mark; 0 for any other text}
+    public static long timeOf(String mark) {
+        String time = textOf(mark.startsWith(TIME) ? TIME : IDLE, mark);
+        return time != null && DIGITS.matcher(time).matches() ? Long.parseLong(time) : 0;
+    }
 
     /// {@return the text of a mark with this name, or null if it has another name}
     public static @Nullable String textOf(String name, String mark) {

@@ -185,6 +185,20 @@ public record FeedState(
         return with(since, pairing, untilMs, notes);
     }
 
+    /// {@return the Unix time at which a new shard has got slots from another feed, if no follower has reported to it yet; else 0}
+    /// That feed's follower may be away, and will need this log.
+    public long unconfirmedArrivalMs() {
+        List<SlotArrival> arrivals = notes.arrivals().entries();
+        if (arrivals.isEmpty()
+                || archivedMs != 0
+                || notes.standby().untilMs() != 0
+                || pairing.refusesWrites()) {
+            return 0;
+        }
+        SlotArrival first = arrivals.getLast();
+        return first.source().equals(SlotArrival.NOWHERE) || first.isByKey() ? 0 : first.stamp();
+    }
+
     public FeedState noting(FeedNotes next) {
         return with(since, pairing, archivedMs, next);
     }

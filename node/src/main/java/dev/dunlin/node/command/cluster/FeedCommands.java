@@ -141,7 +141,7 @@ public final class FeedCommands {
                                 services.changeFeed().serves(),
                                 log.offset(),
                                 Math.max(0, log.streamDb()),
-                                log.backlogFirstByte() - 1,
+                                replication.firstOffsetForFollowers(),
                                 services.exactTime().toEpochMilli(),
                                 shape,
                                 memberOf(ctx, member))

@@ -429,6 +429,11 @@ public final class ReplicationLog implements AutoCloseable {
         return backlogActive ? offset() - keptFrom() : 0;
     }
 
+    /// {@return the offset at which the backlog was enabled, or the log was reset}
+    public long backlogStart() {
+        return backlogStart;
+    }
+
     private long keptFrom() {
         return head == null ? offset() : Math.max(head.base, backlogStart);
     }

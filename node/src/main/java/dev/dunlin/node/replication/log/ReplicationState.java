@@ -29,6 +29,8 @@ public final class ReplicationState {
     /// Where the histories have ended that the present one continues, the newest first. A restart forgets them.
     private final ArrayDeque<LogPosition> ancestors = new ArrayDeque<>();
 
+    private long markedMs;
+
     public ReplicationState(ReplicationLog log, RandomGenerator random) {
         this.log = log;
         this.random = random;
@@ -49,6 +51,18 @@ public final class ReplicationState {
 
     public ReplicationHistory history() {
         return history;
+    }
+
+    /// The primary has marked this Unix time in its log.
+    public void timeMarked(long unixMs) {
+        markedMs = Math.max(markedMs, unixMs);
+    }
+
+    /// {@return the latest time that the primary has marked since the last call, or 0}
+    public long takeMarkedMs() {
+        long latest = markedMs;
+        markedMs = 0;
+        return latest;
     }
 
     private void enter(ReplicationHistory next) {

@@ -16,6 +16,7 @@ final class FeedReader implements AutoCloseable {
 
     private final ReplicationLog log;
     private final LogSpill spill;
+    private final boolean reads;
     private final Runnable onAvailable;
 
     // The bytes from `offset` on are in `blocks`, then in the running read, and then either in
@@ -29,12 +30,19 @@ final class FeedReader implements AutoCloseable {
     private @Nullable SyncFailure failure;
     private boolean closed;
 
-    FeedReader(ReplicationLog log, LogSpill spill, long offset, Runnable onAvailable) {
+    /// @param reads false for a reader that only keeps the log from its offset on
+    FeedReader(
+            ReplicationLog log, LogSpill spill, long offset, boolean reads, Runnable onAvailable) {
         this.log = log;
         this.spill = spill;
         this.offset = offset;
         this.onAvailable = onAvailable;
-        this.memory = log.openReader(offset, spill.limit(), this::onPublished);
+        this.reads = reads;
+        if (spill.isOnDisk(offset)) {
+            diskOffset = offset;
+        } else {
+            memory = log.openReader(offset, spill.limit(), this::onPublished);
+        }
     }
 
     /// {@return the next slice of at most `maxBytes` bytes, which the caller must release} After null, the callback says when there is more.
@@ -91,7 +99,7 @@ final class FeedReader implements AutoCloseable {
     }
 
     private void readAhead() {
-        if (!isOnDisk() || reading || blocks.size() == BLOCKS_MAX) {
+        if (!reads || !isOnDisk() || reading || blocks.size() == BLOCKS_MAX) {
             return;
         }
         LogSpillFile file = spill.fileAt(diskOffset);
@@ -123,6 +131,10 @@ final class FeedReader implements AutoCloseable {
     }
 
     // ---- For the spill ----
+
+    boolean reads() {
+        return reads;
+    }
 
     boolean isOnDisk() {
         return memory == null && !closed;

@@ -26,6 +26,9 @@ final class LagRules {
     /// How long the log in memory may exceed [LogReaderLimit#lastingBytes].
     static final long PEAK_MS_MAX = 2_000;
 
+    /// How long a replica outlasts a full disk, while the log of an absent follower makes room for it.
+    static final long FREEING_MS_MAX = 5_000;
+
     private static final int FILES = 64;
     private static final long FILE_BYTES_MIN = 1 << 20;
     private static final long FILE_BYTES_MAX = 1 << 30;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Moves the log that lagging replicas need from memory to disk, as [LagRules] says. All [FeedReader]s share one copy.
+/// Moves the log that lagging replicas and followers need from memory to disk, as [LagRules] says. All [FeedReader]s share one copy.
 ///
 /// Bytes stay in memory until their write has succeeded. So without a working disk, a replica may still lag as far as memory allows.
 ///
@@ -50,6 +50,9 @@ public final class LogSpill implements AutoCloseable {
     /// Why the last write has failed. The next tick retries it, until the readers have caught up or are dropped.
     private @Nullable String writeError;
 
+    /// Until then, a failed write drops no reader, because the files of a [KeptLog] are being freed.
+    private long freeingUntilMs = Long.MIN_VALUE;
+
     public LogSpill(ReplicationLog log, LogReaderLimit limit, SpillHost host, Executor loop) {
         this.log = log;
         this.limit = limit;
@@ -57,13 +60,38 @@ public final class LogSpill implements AutoCloseable {
         this.loop = loop;
     }
 
-    /// Opens a reader at an offset that is in memory.
+    /// Opens a reader at an offset from [#firstOffset] on.
     ///
     /// @param onAvailable called when there is more to read, and when the reader has failed
     FeedReader open(long offset, Runnable onAvailable) {
-        var reader = new FeedReader(log, this, offset, onAvailable);
+        return add(new FeedReader(log, this, offset, true, onAvailable));
+    }
+
+    /// Keeps the log from an offset on, until the result is closed or fails. It must not be read.
+    FeedReader keep(long offset) {
+        return add(new FeedReader(log, this, offset, false, () -> {}));
+    }
+
+    private FeedReader add(FeedReader reader) {
         readers.add(reader);
         return reader;
+    }
+
+    /// {@return the oldest offset in the backlog or in the files; -1 without a backlog}
+    public long firstOffset() {
+        return Math.min(log.backlogFirstByte() - 1, firstKeepableOffset());
+    }
+
+    /// {@return the oldest offset from which the log can move to disk} The files grow only at their end.
+    long firstKeepableOffset() {
+        if (end == null || end.overrun()) {
+            return log.backlogFirstByte() - 1;
+        }
+        return files.isEmpty() ? end.offset() : files.getFirst().startOffset();
+    }
+
+    boolean diskWorks() {
+        return writeError == null;
     }
 
     LogReaderLimit limit() {
@@ -119,6 +147,10 @@ public final class LogSpill implements AutoCloseable {
 
     void remove(FeedReader reader) {
         readers.remove(reader);
+    }
+
+    boolean isOnDisk(long offset) {
+        return !files.isEmpty() && offset >= files.getFirst().startOffset() && offset < endOffset();
     }
 
     long endOffset() {
@@ -233,6 +265,9 @@ public final class LogSpill implements AutoCloseable {
     private void onWriteError(String error) {
         if (writeError == null) {
             LOG.warn("replication log not spilled to disk reason=\"{}\"", error);
+            if (readers.stream().anyMatch(reader -> !reader.reads() && reader.isOnDisk())) {
+                freeingUntilMs = host.steadyMs() + LagRules.FREEING_MS_MAX;
+            }
         }
         writing = false;
         writeError = error;
@@ -280,7 +315,7 @@ public final class LogSpill implements AutoCloseable {
     }
 
     private void dropReadersOverLimit() {
-        boolean diskWorks = writeError == null;
+        boolean diskWorks = diskWorks() || host.steadyMs() < freeingUntilMs;
         boolean usesDisk = diskWorks && limit.spillBytes() > 0;
         for (FeedReader reader : List.copyOf(readers)) {
             if (LagRules.isOverLimit(

@@ -126,7 +126,7 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
 
     // ---- Partial sync ----
 
-    /// Continues at `nextByte`, which must be in the backlog.
+    /// Continues at `nextByte`, which must be in the backlog or in the spill.
     void startPartial(ReplicationState state, long nextByte) {
         sendLine(options.psync2() ? "+CONTINUE " + state.history().id() : "+CONTINUE");
         reader = spill.open(nextByte - 1, this::pump);

@@ -242,9 +242,7 @@ public final class PrimaryRole {
         if (roles.isReplica()) {
             return Optional.of("-NOMASTERLINK Only a primary has followers");
         }
-        return reader.rdbOnly()
-                        || PsyncDecision.decide(request, state.history(), state.log())
-                                instanceof PsyncDecision.Partial
+        return reader.rdbOnly() || feeds.decide(reader, request) instanceof PsyncDecision.Partial
                 ? Optional.empty()
                 : Optional.of("-NOMASTERLINK The backlog does not have this offset");
     }
@@ -257,8 +255,7 @@ public final class PrimaryRole {
                     "-NOMASTERLINK Can't SYNC until both nodes know the term of this lossless shard");
         }
         if (identity != null
-                && PsyncDecision.decide(request, state.history(), state.log())
-                        instanceof PsyncDecision.Full
+                && feeds.decide(replica, request) instanceof PsyncDecision.Full
                 && !host.inSync().mayReplaceData(identity)) {
             return Optional.of(
                     "-NOMASTERLINK Can't replace the data of a member until it is dropped from the in-sync set");

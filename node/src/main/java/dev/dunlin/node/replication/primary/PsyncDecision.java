@@ -66,13 +66,14 @@ public sealed interface PsyncDecision {
     }
 
     /// Same as [#decide(PsyncRequest, ReplicationHistory, boolean, long, long)], but takes the values from `log`.
+    ///
+    /// @param firstOffset the oldest offset that this reader may get
     static PsyncDecision decide(
-            PsyncRequest request, ReplicationHistory history, ReplicationLog log) {
+            PsyncRequest request,
+            ReplicationHistory history,
+            ReplicationLog log,
+            long firstOffset) {
         return decide(
-                request,
-                history,
-                log.backlogActive(),
-                log.backlogFirstByte(),
-                log.backlogHistoryBytes());
+                request, history, log.backlogActive(), firstOffset + 1, log.offset() - firstOffset);
     }
 }

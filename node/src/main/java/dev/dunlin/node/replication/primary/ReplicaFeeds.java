@@ -155,6 +155,13 @@ public final class ReplicaFeeds implements PrimaryFeed.Owner {
         List.copyOf(feeds).forEach(feed -> feed.sendAtOnceUpTo(state.log().offset()));
     }
 
+    /// Only a follower may begin on disk. A full sync costs a replica only time, but an archive gets a gap.
+    PsyncDecision decide(ReplicaOptions options, PsyncRequest request) {
+        ReplicationLog log = state.log();
+        long firstOffset = options.isFollower() ? spill.firstOffset() : log.backlogFirstByte() - 1;
+        return PsyncDecision.decide(request, state.history(), log, firstOffset);
+    }
+
     /// Answers PSYNC.
     PrimaryFeed psync(
             Channel channel,
@@ -167,7 +174,7 @@ public final class ReplicaFeeds implements PrimaryFeed.Owner {
             // Tools that only copy the data announce no port.
             host.replicaAttached();
         }
-        PsyncDecision decision = PsyncDecision.decide(request, state.history(), state.log());
+        PsyncDecision decision = decide(options, request);
         if (decision instanceof PsyncDecision.Partial
                 && !mayGetLogAfter(request.nextByte() - 1, options)) {
             decision = new PsyncDecision.Full(PsyncDecision.Reason.JSON_FOR_VALKEY);

@@ -707,6 +707,9 @@ public final class ReplicaLink extends ChannelInboundHandlerAdapter
         } else if (command.is(0, "replconf")) {
             boolean ofDataSet = command.is(1, "capa") && !isIdleMark(command);
             control = !inTransaction && !ofDataSet;
+            if (command.argumentCount() == 3) {
+                state.timeMarked(FeedMarks.timeOf(command.text(2)));
+            }
             if (ofDataSet) {
                 // It is about the data set; see the keyspace's MigratingSlots.
                 applyWrite(command);

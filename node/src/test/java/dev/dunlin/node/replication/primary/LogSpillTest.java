@@ -264,6 +264,66 @@ class LogSpillTest {
         assertDropped(reader, Reason.OUTPUT_BUFFER_LIMIT, "faster than the disk");
     }
 
+    /// The follower has confirmed the time 1, and is away.
+    private void appendWhileAway(KeptLog kept, int count) {
+        for (int done = 0; done < count; done += 64 * KB) {
+            kept.tick(1, 2, 0);
+            appendSlowly(64 * KB);
+        }
+    }
+
+    @Test
+    void givenAFollowerThatIsAway_whenItReturns_thenItReadsFromDiskAndItsReportFreesTheFiles() {
+        var kept = new KeptLog("archive", log, spill, new Host());
+        appendWhileAway(kept, 6 * MB);
+        assertThat(log.memoryBytes()).isLessThan(MB / 2);
+        assertThat(spill.firstOffset()).isZero();
+
+        FeedReader returned = spill.open(3, () -> {});
+        readAll(returned);
+        kept.tick(3, 3, 0);
+        spill.tick();
+
+        assertThat(spill.diskBytes()).isZero();
+    }
+
+    @Test
+    void givenNoFollower_whenTheLogGrows_thenNothingIsKept() {
+        var kept = new KeptLog("archive", log, spill, new Host());
+        kept.tick(0, 2, 0);
+        appendSlowly(2 * MB);
+
+        assertThat(spill.firstOffset()).isGreaterThan(2L * MB - 32 * KB);
+    }
+
+    @Test
+    void givenAFullDisk_whenAnAbsentFollowerAndAReplicaLag_thenOnlyTheFollowerLosesItsLog() {
+        var kept = new KeptLog("archive", log, spill, new Host());
+        appendWhileAway(kept, 4 * MB);
+        FeedReader replica = open();
+        appendWhileAway(kept, 2 * MB);
+
+        dataBytes = Long.MAX_VALUE / 2;
+        appendWhileAway(kept, 256 * KB);
+        dataBytes = 0;
+        appendWhileAway(kept, 256 * KB);
+
+        assertThat(spill.firstOffset()).isGreaterThanOrEqualTo(3L * MB);
+        readAll(replica);
+    }
+
+    @Test
+    void givenAKeptLog_whenAFullSyncReplacesIt_thenTheNewLogIsKept() {
+        var kept = new KeptLog("archive", log, spill, new Host());
+        appendWhileAway(kept, 2 * MB);
+
+        log.resetTo(MB, 0);
+        appendWhileAway(kept, 2 * MB);
+
+        assertThat(spill.firstOffset()).isEqualTo(MB);
+        readAll(spill.open(MB, () -> {}));
+    }
+
     private final class Host implements SpillHost {
         @Override
         public long steadyMs() {
