@@ -39,7 +39,7 @@ await dunlin-backup.service on 1 systemctl list-timers
 on 1 clusterctl backup /var/lib/dunlin-backups --verify
 await OK on 1 redis-cli -p 7001 cluster addslotsrange 0 16383
 await hello on 1 redis-cli -p 7001 get greeting
-await RESTORABLE on 1 clusterctl backup /var/lib/dunlin-archive --list
+await RESTORABLE on 1 clusterctl backup /mnt/archive/shop --list
 await StatusText=Ready on 1 systemctl show --property StatusText dunlin-archive
 await StatusText=Ready on 1 systemctl show --property StatusText dunlin-standby
 await REHEARSAL_PASSED on 1 clusterctl check
@@ -68,7 +68,7 @@ echo "== the standby is promoted, and gets the archive's data"
 before=$(date -u +%FT%T.%3NZ)
 on 1 clusterctl standby promote --seed 127.0.0.1:7001 --accept-data-loss
 await OK on 1 redis-cli -p 7001 flushall
-await Wrote on 1 clusterctl restore /var/lib/dunlin-archive --to-time "$before" --seed 127.0.0.1:7001
+await Wrote on 1 clusterctl restore /mnt/archive/shop --to-time "$before" --seed 127.0.0.1:7001
 await bye on 1 redis-cli -p 7001 get farewell
 on 1 systemctl stop dunlin-archive dunlin-standby
 await inactive on 1 systemctl is-active dunlin-archive

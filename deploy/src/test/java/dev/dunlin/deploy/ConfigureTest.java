@@ -120,6 +120,10 @@ class ConfigureTest {
                     a/10.0.0.1 10.0.0.{2,3}             | to all servers, or to none
                     10.0.0.{1..3} --archive archive     | an absolute path
                     10.0.0.{1..3} --archive "/mnt/a b"  | without spaces
+                    10.0.0.{1..3} --archive /tmp        | is deleted when
+                    10.0.0.{1..3} --archive /var//tmp/a | is deleted when
+                    10.0.0.{1..3} --archive /a/../run/b | is deleted when
+                    10.0.0.{1..3} --archive /home/a     | cannot write to /home/a
                     10.0.0.{1..3} --memory 8            | a size in m or g
                     10.0.0.{1..3} --memory 512m         | at least 1 GiB
                     10.0.0.{1..3} --set maxmemory       | NAME=VALUE
