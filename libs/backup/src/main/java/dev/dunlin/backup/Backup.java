@@ -15,6 +15,8 @@ import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.BlockInput;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.run.Resources;
+import dev.dunlin.backup.server.NodeDisks;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.backup.server.ShardSnapshots;
@@ -114,6 +116,21 @@ public final class Backup {
                         progress,
                         () -> Source.read(servers, shards.run(), Manifest.NO_ARCHIVE, progress));
         new CopyVerdict(source.losses().all(), accepted).requireAccepted();
+        try (var open = new Resources()) {
+            store.reserve()
+                    .ifPresent(reserve ->
+                            reserve.protectNodes(open.add(new NodeDisks(servers))::dataBytesOn));
+            return attemptTwice(servers, shards, source, store, progress);
+        }
+    }
+
+    private static Made attemptTwice(
+            Servers servers,
+            Servers.Attempt<List<Shard>> shards,
+            Source source,
+            Store store,
+            Progress progress)
+            throws IOException {
         try {
             return attempt(servers, shards, ShardSnapshots.Content.DATA, source, store, progress);
         } catch (BackupException e) {

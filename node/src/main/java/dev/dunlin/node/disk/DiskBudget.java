@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.disk;
 
+import dev.dunlin.base.file.DiskId;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
@@ -19,6 +20,7 @@ public final class DiskBudget {
     private final Function<Path, DiskSpace> meter;
 
     private volatile DiskSpace measured = DiskSpace.UNKNOWN;
+    private volatile String diskId = "";
     private volatile boolean measuring;
     private long nextMs = Long.MIN_VALUE;
 
@@ -53,6 +55,7 @@ public final class DiskBudget {
         Path place = directory.get();
         background.execute(() -> {
             measured = meter.apply(place);
+            diskId = DiskId.of(place);
             measuring = false;
         });
     }
@@ -61,6 +64,11 @@ public final class DiskBudget {
     public long freeBytes() {
         DiskSpace space = measured;
         return space.isKnown() ? space.freeBytes() : -1;
+    }
+
+    /// {@return the [DiskId] at the last measurement}
+    public String diskId() {
+        return diskId;
     }
 
     /// {@return whether more than the reserve was free at the last measurement}

@@ -37,6 +37,7 @@ public final class Observation {
     private long startupBytes;
     private long systemBytes;
     private long freeDiskBytes = -1;
+    private String diskId = "";
     private boolean leftoverDump;
     private boolean warmingUp;
 
@@ -71,6 +72,15 @@ public final class Observation {
 
     public void freeDiskBytes(long bytes) {
         freeDiskBytes = bytes;
+    }
+
+    /// {@return the id of the file system of `dir`; empty if that is not known}
+    public String diskId() {
+        return diskId;
+    }
+
+    public void diskId(String id) {
+        diskId = id;
     }
 
     /// {@return whether a node without persistence has a dump file}

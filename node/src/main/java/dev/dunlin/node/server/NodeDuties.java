@@ -97,6 +97,7 @@ final class NodeDuties {
         if (parts.clustered || !parts.settings.get(Directives.REPL_DISKLESS_SYNC)) {
             parts.diskBudget.tick(parts.loop.steadyMs(), parts.background);
             parts.observation.freeDiskBytes(parts.diskBudget.freeBytes());
+            parts.observation.diskId(parts.diskBudget.diskId());
         }
         if (parts.clustered) {
             parts.observation.leftoverDump(

@@ -14,8 +14,10 @@ import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Notices;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.run.Resources;
 import dev.dunlin.backup.run.Task;
 import dev.dunlin.backup.server.Link;
+import dev.dunlin.backup.server.NodeDisks;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.backup.store.StoreProbe;
@@ -88,12 +90,16 @@ public final class Archiver {
 
     /// {@return the times that can be restored at its end}
     public List<ArchiveIndex.Interval> run() throws IOException {
-        try (var cluster = new ClusterWatch(servers)) {
+        try (var cluster = new ClusterWatch(servers);
+                var open = new Resources()) {
             Optional<PrimaryReports> first =
                     cluster.awaitWholeUnless(() -> stopping, progress, notices);
             if (first.isPresent()) {
                 requireSameCluster(firstIndex(), first.get());
             }
+            store.reserve()
+                    .ifPresent(reserve ->
+                            reserve.protectNodes(open.add(new NodeDisks(servers))::dataBytesOn));
             progress.begin("archiving", 0);
             while (!stopping) {
                 try (var follower = new Task<>(() -> follow(cluster))) {

@@ -34,7 +34,7 @@ public final class Follower implements Closeable {
     private final ClusterWatch source;
     private final FeedRules rules;
     private final Sink sink;
-    private final Path scratch;
+    private final ScratchSpace scratch;
     private final Notices notices;
     private final Map<String, FeedInput> inputs = new LinkedHashMap<>();
     private final Semaphore work = new Semaphore(0);
@@ -51,7 +51,7 @@ public final class Follower implements Closeable {
         this.source = source;
         this.rules = rules;
         this.sink = sink;
-        this.scratch = scratch;
+        this.scratch = new ScratchSpace(scratch, source.servers());
         this.notices = notices;
     }
 
@@ -179,13 +179,14 @@ public final class Follower implements Closeable {
         return source.servers();
     }
 
-    Path scratch() {
+    ScratchSpace scratch() {
         return scratch;
     }
 
     @Override
     public void close() throws IOException {
-        try (var open = new Resources()) {
+        try (scratch;
+                var open = new Resources()) {
             inputs.values().forEach(open::add);
         }
     }

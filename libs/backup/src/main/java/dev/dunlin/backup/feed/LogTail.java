@@ -12,7 +12,6 @@ import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.formats.replication.ProtocolViolation;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
@@ -33,10 +32,15 @@ final class LogTail implements Closeable {
     private long acknowledgedNs = System.nanoTime();
 
     /// @param onBytes called by the connection's thread
-    LogTail(Servers servers, HostPort address, LogPosition from, Path scratch, Runnable onBytes)
+    LogTail(
+            Servers servers,
+            HostPort address,
+            LogPosition from,
+            ScratchSpace scratch,
+            Runnable onBytes)
             throws IOException {
         this.address = address;
-        log = new ReceivedLog(from.offset(), scratch);
+        log = new ReceivedLog(from.offset(), scratch.newFile());
         receiver = new Task<>(() -> receive(servers, from, onBytes));
     }
 

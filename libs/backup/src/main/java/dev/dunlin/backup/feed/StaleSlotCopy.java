@@ -27,7 +27,6 @@ import dev.dunlin.formats.rdb.ValueCommands;
 import dev.dunlin.formats.replication.RequestLimit;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -63,14 +62,14 @@ final class StaleSlotCopy implements Closeable {
     StaleSlotCopy(
             Servers servers,
             HostPort address,
-            Path scratch,
+            ScratchSpace scratch,
             ValueRebuild.@Nullable Limits limits,
             Notices notices)
             throws IOException {
         this.limits = limits;
         this.address = address;
         this.notices = notices;
-        file = new ScratchFile(scratch);
+        file = scratch.newFile();
         download = new Task<>(() -> download(servers));
     }
 

@@ -30,7 +30,12 @@ public final class ReceivedLog implements Closeable {
     /// @param offset that of the stream before the first byte
     /// @param scratch the directory for temporary files
     public ReceivedLog(long offset, Path scratch) throws IOException {
-        file = new ScratchFile(scratch);
+        this(offset, new ScratchFile(scratch));
+    }
+
+    /// Same, with a file that it takes over.
+    public ReceivedLog(long offset, ScratchFile file) {
+        this.file = file;
         spool = new Spool(file, SPOOL_BYTES);
         parser = new ReplicaStreamParser(offset, ReplicaStreamParser.HELD_BYTES_MAX, records);
         receivedOffset = offset;

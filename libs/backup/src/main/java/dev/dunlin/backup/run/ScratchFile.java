@@ -14,11 +14,27 @@ import java.nio.file.StandardOpenOption;
 ///
 /// Thread: any.
 public final class ScratchFile implements Closeable {
+    /// A file grows by so much at a time. The first step needs no permission.
+    private static final long STEP_BYTES = 16 << 20;
+
+    /// Decides whether a file may grow.
+    @FunctionalInterface
+    public interface Limit {
+        void require(long moreBytes) throws IOException;
+    }
+
     private final Path folder;
+    private final Limit limit;
+    private volatile long allowedBytes = STEP_BYTES;
     private final FileChannel file;
 
     public ScratchFile(Path folder) throws IOException {
+        this(folder, _ -> {});
+    }
+
+    public ScratchFile(Path folder, Limit limit) throws IOException {
         this.folder = folder;
+        this.limit = limit;
         try {
             file =
                     FileChannel.open(
@@ -49,6 +65,10 @@ public final class ScratchFile implements Closeable {
     }
 
     public void write(long position, byte[] bytes, int index, int count) throws IOException {
+        if (position + count > allowedBytes) {
+            limit.require(count + STEP_BYTES);
+            allowedBytes = position + count + STEP_BYTES;
+        }
         var rest = ByteBuffer.wrap(bytes, index, count).slice();
         try {
             while (rest.hasRemaining()) {

@@ -2,7 +2,9 @@
 package dev.dunlin.backup.store;
 
 import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.run.DiskReserve;
 import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.backup.run.ReserveRules.Use;
 import dev.dunlin.base.file.AtomicFile;
 import dev.dunlin.base.file.DataFiles;
 import java.io.IOException;
@@ -21,6 +23,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -30,7 +33,7 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Predicate;
 
 /// A store in a directory. Only the owner and the group may read its files, because they hold all
-/// data.
+/// data. A write fails rather than take the [DiskReserve], and nothing is deleted to make room.
 public final class DirectoryStore implements Store {
     private static final String UNFINISHED = ".part";
     private static final String UNFINISHED_SUFFIX = "(\\.[0-9a-f-]{36})?\\.part$";
@@ -39,10 +42,22 @@ public final class DirectoryStore implements Store {
     /// disk.
     private static final long SYNC_BYTES = 64 << 20;
 
+    /// The disk is measured again after so many bytes, because others write to it too.
+    private static final long MEASURED_BYTES = 4 << 20;
+
+    private static final String MAKE_ROOM = "free disk space there, or use another directory";
+
     private final Path root;
+    private final DiskReserve reserve;
 
     public DirectoryStore(Path root) {
         this.root = root.toAbsolutePath().normalize();
+        reserve = new DiskReserve(this.root);
+    }
+
+    @Override
+    public Optional<DiskReserve> reserve() {
+        return Optional.of(reserve);
     }
 
     @Override
@@ -88,12 +103,12 @@ public final class DirectoryStore implements Store {
 
     @Override
     public Upload write(String path) throws IOException {
-        return write(path, UNFINISHED, DataFiles.PERMISSIONS, Files::move);
+        return write(path, UNFINISHED, DataFiles.PERMISSIONS, Use.BACKUP, Files::move);
     }
 
     @Override
     public Upload writePrivate(String path) throws IOException {
-        return write(path, UNFINISHED, "rw-------", Files::move);
+        return write(path, UNFINISHED, "rw-------", Use.BACKUP, Files::move);
     }
 
     /// A rename cannot refuse an existing name atomically, but a hard link can.
@@ -139,14 +154,21 @@ public final class DirectoryStore implements Store {
 
     private void writeWhole(String path, byte[] content, Naming naming) throws IOException {
         try (Upload upload =
-                write(path, "." + UUID.randomUUID() + UNFINISHED, DataFiles.PERMISSIONS, naming)) {
+                write(
+                        path,
+                        "." + UUID.randomUUID() + UNFINISHED,
+                        DataFiles.PERMISSIONS,
+                        Use.LOG,
+                        naming)) {
             upload.write(content, 0, content.length);
             upload.commit();
         }
     }
 
-    private Upload write(String path, String suffix, String permissions, Naming naming)
+    private Upload write(String path, String suffix, String permissions, Use use, Naming naming)
             throws IOException {
+        // An empty directory of a refused backup would stay.
+        long firstBytes = Math.min(MEASURED_BYTES, reserve.require(use, 1, MAKE_ROOM));
         Path unfinished = root.resolve(path + suffix);
         Path folder = Files.createDirectories(Objects.requireNonNull(unfinished.getParent()));
         FileChannel file =
@@ -157,6 +179,7 @@ public final class DirectoryStore implements Store {
                                 PosixFilePermissions.fromString(permissions)));
         return new Upload() {
             private long unsynced;
+            private long allowed = firstBytes;
 
             // The disk takes what was written while more is read from the node.
             private Future<Boolean> syncing = CompletableFuture.completedFuture(true);
@@ -174,6 +197,12 @@ public final class DirectoryStore implements Store {
 
             @Override
             public void write(byte[] bytes, int index, int count) throws IOException {
+                if (count > allowed) {
+                    allowed =
+                            Math.min(
+                                    count + MEASURED_BYTES, reserve.require(use, count, MAKE_ROOM));
+                }
+                allowed -= count;
                 try {
                     var rest = ByteBuffer.wrap(bytes, index, count);
                     while (rest.hasRemaining()) {
@@ -189,7 +218,7 @@ public final class DirectoryStore implements Store {
                     throw new BackupException(
                             BackupException.Kind.FAILED,
                             "cannot write " + address(path) + ": " + e.getMessage(),
-                            "free disk space there, or use another directory");
+                            MAKE_ROOM);
                 }
             }
 

@@ -2,6 +2,7 @@
 package dev.dunlin.backup.store;
 
 import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.run.DiskReserve;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,6 +50,11 @@ public interface Store extends Closeable {
 
     /// Throws if the store is a directory that does not exist. A prefix of a bucket always exists.
     default void requireExisting() throws BackupException {}
+
+    /// {@return what limits the writes to a directory; empty for a bucket}
+    default Optional<DiskReserve> reserve() {
+        return Optional.empty();
+    }
 
     InputStream read(String path) throws IOException;
 

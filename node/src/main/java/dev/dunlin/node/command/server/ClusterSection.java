@@ -11,6 +11,7 @@ import dev.dunlin.base.discovery.PortRules;
 import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.base.feed.FeedStatus;
 import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.base.file.DiskId;
 import dev.dunlin.node.acl.LoginInfo;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.ClientPerspective;
@@ -100,6 +101,7 @@ public final class ClusterSection {
                 .field("warming_up", services.observation().isWarmingUp());
         LoginInfo.write(text, ctx.access().users(), settings);
         text.field("dir_free_bytes", services.observation().freeDiskBytes())
+                .field(DiskId.FIELD, services.observation().diskId())
                 .field("save_points", settings.get(Directives.SAVE).size())
                 .field("rdb_leftover_file", services.observation().hasLeftoverDump())
                 .field(LocalNode.FIELD, System.getenv(LocalNode.VARIABLE) != null);
