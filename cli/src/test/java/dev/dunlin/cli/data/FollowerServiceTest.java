@@ -139,7 +139,9 @@ class FollowerServiceTest {
                                         .filter(line -> line.contains("state=working"))
                                         .count()
                                 == 2);
-        assertThat(check(source)).doesNotContain("FOLLOWER_", "STANDBY_", "ARCHIVE_");
+        awaitFinding(source, "ARCHIVE_ON_NODE_DISK");
+        assertThat(check(source).replace("ARCHIVE_ON_NODE_DISK", ""))
+                .doesNotContain("FOLLOWER_", "STANDBY_", "ARCHIVE_");
 
         follower.stop();
         standby.clusterctl(0, "standby", "promote", "--accept-data-loss");

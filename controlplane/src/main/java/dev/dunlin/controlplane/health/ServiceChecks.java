@@ -143,10 +143,15 @@ final class ServiceChecks {
                     case ERROR -> Check.FOLLOWER_FAILING;
                     case DAMAGE -> Check.ARCHIVE_DAMAGED;
                     case LIMIT -> Check.ARCHIVE_STORE_LIMITED;
+                    case GAP -> Check.ARCHIVE_GAP;
+                    case SPACE -> Check.ARCHIVE_SHORT_OF_SPACE;
+                    case SHARED_DISK -> Check.ARCHIVE_ON_NODE_DISK;
                 };
         return new Finding(
                 check,
-                problem.kind() == Problem.Kind.LIMIT ? Severity.INFO : Severity.WARN,
+                problem.kind() == Problem.Kind.LIMIT || problem.kind() == Problem.Kind.SHARED_DISK
+                        ? Severity.INFO
+                        : Severity.WARN,
                 report.service().word()
                         + " follower "
                         + report.process()

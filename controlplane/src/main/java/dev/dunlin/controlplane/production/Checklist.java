@@ -23,7 +23,9 @@ public final class Checklist {
     private record Row(
             String name, String requirement, Consumer<Inspection> rule, Set<Check> warnings) {
         boolean takes(Finding finding) {
-            return finding.severity() == Severity.WARN && warnings.contains(finding.check());
+            return warnings.contains(finding.check())
+                    && (finding.severity() == Severity.WARN
+                            || finding.check() == Check.ARCHIVE_ON_NODE_DISK);
         }
     }
 
@@ -92,7 +94,10 @@ public final class Checklist {
                             Check.BACKUP_OLD,
                             Check.ARCHIVE_EMPTY,
                             Check.ARCHIVE_LAGGING,
-                            Check.ARCHIVE_DAMAGED),
+                            Check.ARCHIVE_DAMAGED,
+                            Check.ARCHIVE_GAP,
+                            Check.ARCHIVE_SHORT_OF_SPACE,
+                            Check.ARCHIVE_ON_NODE_DISK),
                     row(
                             "rehearsal",
                             "a restore was rehearsed in the last "
@@ -126,7 +131,7 @@ public final class Checklist {
         var items = new ArrayList<>(List.of(health(findings)));
         for (Row row : ROWS) {
             var inspection = new Inspection(snapshot, details);
-            findings.stream().filter(row::takes).map(Remark::of).forEach(inspection::add);
+            findings.stream().filter(row::takes).map(Remark::failing).forEach(inspection::add);
             try {
                 row.rule().accept(inspection);
             } catch (RuntimeException e) {

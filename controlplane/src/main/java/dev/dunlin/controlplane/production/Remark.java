@@ -29,6 +29,16 @@ public record Remark(String id, Severity severity, String object, Advice seen, R
                 finding.remedy());
     }
 
+    /// Same, but a finding that is only a note on a test system fails its item too.
+    static Remark failing(Finding finding) {
+        return new Remark(
+                finding.check().name(),
+                Severity.WARN,
+                finding.object(),
+                finding.seen(),
+                finding.remedy());
+    }
+
     boolean isUnknown() {
         return id.equals(NOT_CHECKED);
     }

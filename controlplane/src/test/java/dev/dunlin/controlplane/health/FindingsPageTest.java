@@ -455,6 +455,15 @@ class FindingsPageTest {
             case ARCHIVE_DAMAGED -> row("WARN",
                     "The archiver has found a missing or corrupt object.",
                     "`backup PLACE --verify` lists the objects, and the times that can still be restored. Find out what else changes the storage of [the archive](../protect/archive.md#damage-in-an-archive).");
+            case ARCHIVE_GAP -> row("WARN",
+                    "The archive has got a gap in the last 24 hours. The times before and after it can be restored.",
+                    "The archiver's log names [the cause](../protect/followers.md#when-slots-are-copied-again). Nothing repairs a gap, so the finding ends by itself.");
+            case ARCHIVE_SHORT_OF_SPACE -> row("WARN",
+                    "The archive's directory has no space for another base backup.",
+                    "Enlarge its file system, or move the archive, before [the log stops too](../protect/archive.md#disk-space).");
+            case ARCHIVE_ON_NODE_DISK -> row("INFO",
+                    "The archive is on the file system of a node, and would be lost with it. `check --production` fails on that.",
+                    "Move it to [another machine's storage](../protect/archive.md#where-to-keep-it), or use S3.");
             case ARCHIVE_STORE_LIMITED -> row("INFO",
                     "The archiver works around a limit of its storage.",
                     "The finding names the limit; see [The store of an archive](backup-reference.md#the-store-of-an-archive).");

@@ -8,6 +8,7 @@ import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.ClusterNodesParser;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Topology;
+import dev.dunlin.base.service.Problem;
 import dev.dunlin.base.service.ReceivedReport;
 import dev.dunlin.base.service.ServiceReport;
 import dev.dunlin.controlplane.health.Finding;
@@ -349,6 +350,27 @@ class ChecklistTest {
         assertThat(open()).isEmpty();
         rehearsedMs--;
         assertThat(open()).isEqualTo("rehearsal:REHEARSAL_OLD");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "GAP, backups:ARCHIVE_GAP",
+        "SPACE, backups:ARCHIVE_SHORT_OF_SPACE",
+        "SHARED_DISK, backups:ARCHIVE_ON_NODE_DISK",
+        "LIMIT, ''"
+    })
+    void givenAProblemOfTheArchive_whenChecked_thenTheBackupsFailUnlessItIsHarmless(
+            Problem.Kind kind, String expected) {
+        var report =
+                new ServiceReport(
+                        ServiceReport.Service.ARCHIVE,
+                        "p",
+                        ServiceReport.State.WORKING,
+                        List.of(new Problem(kind, "the cause", "")),
+                        ServiceReport.Result.NONE);
+        long nowMs = Long.parseLong(info.getOrDefault("server_time_usec", "0")) / 1000;
+        info.put("service_1", new ReceivedReport(report, nowMs, nowMs).encode());
+        assertThat(open()).isEqualTo(expected);
     }
 
     @Test

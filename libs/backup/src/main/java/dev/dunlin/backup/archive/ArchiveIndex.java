@@ -81,6 +81,13 @@ public record ArchiveIndex(
         return intervals;
     }
 
+    /// {@return the gaps between restorable times that have ended after this time, the oldest first}
+    List<Interval> gapsAfter(long timeMs) {
+        long fromMs =
+                bases.isEmpty() ? Long.MAX_VALUE : Math.max(timeMs, bases.getFirst().fromMs());
+        return gaps.stream().filter(gap -> gap.untilMs() > fromMs).toList();
+    }
+
     /// {@return whether some time can be restored from this base}
     boolean restoresFrom(String name) {
         return !onlyWith(base -> base.name().equals(name)).restorable().isEmpty();

@@ -17,7 +17,6 @@ import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.backup.run.Task;
 import dev.dunlin.backup.server.Link;
-import dev.dunlin.backup.server.NodeDisks;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.backup.store.StoreProbe;
@@ -99,7 +98,9 @@ public final class Archiver {
             }
             store.reserve()
                     .ifPresent(reserve ->
-                            reserve.protectNodes(open.add(new NodeDisks(servers))::dataBytesOn));
+                            open.add(
+                                    new SpaceCheck(
+                                            servers, store, reserve, this::stored, notices)));
             progress.begin("archiving", 0);
             while (!stopping) {
                 try (var follower = new Task<>(() -> follow(cluster))) {

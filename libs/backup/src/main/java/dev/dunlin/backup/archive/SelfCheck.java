@@ -13,16 +13,22 @@ import dev.dunlin.base.service.Problem;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/// Schedules the archiver's searches for damage, puts their results into the index, and reports them.
+/// Schedules the archiver's searches for damage, puts their results into the index, and reports them and the gaps.
 ///
 /// Thread: the follower's. One listing and one reading at a time run in the background.
 final class SelfCheck implements Closeable {
     private static final String DAMAGE = "damage";
     private static final String OVERDUE = "overdue";
+
+    private static final String GAP = "gap";
+
+    /// Nothing repairs a gap, so its finding ends by itself.
+    private static final Duration GAP_FINDING_TIME = Duration.ofDays(1);
 
     /// How often the newest base and its log are listed.
     private static final Duration NEWEST_PERIOD = Duration.ofMinutes(1);
@@ -102,6 +108,7 @@ final class SelfCheck implements Closeable {
             reading.begin(() -> read(search, index));
         }
         reportDamage(index, nowMs);
+        reportGaps(index, nowMs);
         reportOverdue(index.checks(), nowMs);
     }
 
@@ -152,6 +159,27 @@ final class SelfCheck implements Closeable {
         }
     }
 
+    private void reportGaps(ArchiveIndex index, long nowMs) {
+        List<ArchiveIndex.Interval> gaps = index.gapsAfter(nowMs - GAP_FINDING_TIME.toMillis());
+        if (gaps.isEmpty()) {
+            notices.withdraw(GAP);
+            return;
+        }
+        notices.raise(
+                GAP,
+                Problem.Kind.GAP,
+                "the archive has a gap from "
+                        + Instant.ofEpochMilli(gaps.getLast().fromMs())
+                        + " to "
+                        + Instant.ofEpochMilli(gaps.getLast().untilMs())
+                        + (gaps.size() > 1
+                                ? ", and " + (gaps.size() - 1) + " more in the last day"
+                                : ""),
+                Advice.of(
+                        clusterctl("backup PLACE --list"),
+                        " shows the restore points, and the archiver's log the cause; this finding ends a day after the gap"));
+    }
+
     private void reportOverdue(CheckState state, long nowMs) {
         Duration allowed = Collections.max(List.of(options.period(), WHOLE_PERIOD));
         if (state.nextSegment() != CheckState.IDLE && isOver(state.passBeganMs(), allowed, nowMs)) {
@@ -170,6 +198,7 @@ final class SelfCheck implements Closeable {
         listing.close();
         reading.close();
         notices.withdraw(DAMAGE);
+        notices.withdraw(GAP);
         notices.withdraw(OVERDUE);
     }
 }

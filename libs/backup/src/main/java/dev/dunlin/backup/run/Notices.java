@@ -128,6 +128,13 @@ public final class Notices {
         }
     }
 
+    /// Same as [#raise], for what is right on a test system.
+    public synchronized void note(String name, Problem problem) {
+        if (rules.raise(name, problem)) {
+            repeated(Advice.of("note: ", problem.message()));
+        }
+    }
+
     public synchronized void clear(String name) {
         rules.clear(name)
                 .ifPresent(problem -> repeated(Advice.of("resolved: ", problem.statement())));

@@ -29,7 +29,13 @@ public record Problem(Kind kind, Advice statement, Advice advice, Code code) {
         /// Objects of the archive are missing or damaged.
         DAMAGE("damage"),
         /// The store lacks a feature, and the archive works without it.
-        LIMIT("limit");
+        LIMIT("limit"),
+        /// The archive lacks the writes of some time.
+        GAP("gap"),
+        /// The archive's directory has no room for another base backup.
+        SPACE("space"),
+        /// The archive is on the file system of a node.
+        SHARED_DISK("shared-disk");
 
         private final String word;
 
