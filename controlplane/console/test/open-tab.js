@@ -23,13 +23,13 @@ const FINDING = {
 };
 
 /** @param {number[]} down the nodes that have failed */
-const update = (down = []) => ({
+const update = (down = [], findings = [FINDING]) => ({
   timeMs: `${Date.now()}`,
   samples: [],
   status: {
     healthy: true,
     slotsOk: 16384,
-    findings: [FINDING],
+    findings,
     running: [],
     nodes: list(4, (n) => ({
       id: `id-${n}`,
@@ -229,9 +229,24 @@ async function readLongNames({ tab, api, open }) {
   const name = 'worker'.repeat(60);
   const client = { address: '127.0.0.1:50000', flags: 'N', command: 'get', ageSeconds: '1', idleSeconds: '0', memoryBytes: '20' };
   api['ConsoleService/ListClients'] = { count: 1, clients: [{ ...client, name, user: name, library: name }] };
+  api['ConsoleService/GetSession'] = { ...SESSION, localDirectory: `/srv/${'cluster'.repeat(15)}` };
   await open('node?id=id-0');
   await tab.see(name);
   await tab.checkLayout('open-long-names');
+  for (const page of ['Plans', 'Timeline']) {
+    await tab.go(page);
+    await tab.checkLayout(`open-long-directory-${page}`);
+  }
+}
+
+/** @param {Scene} scene */
+async function waitForALoad({ tab, api, open }) {
+  api['ConsoleService/Watch'] = [update([1], [{ ...FINDING, id: 'NODE_LOADING', object: `node ${ADDRESSES[1]}` }])];
+  await open('overview');
+  await tab.see('1 node is loading data.');
+  await tab.go('Topology');
+  await tab.see(/^.?Loading$/);
+  assert.doesNotMatch(await tab.page.locator('main').innerText(), /Failed|down|No answer/);
 }
 
 export const SCENES = [
@@ -247,6 +262,7 @@ export const SCENES = [
   readSettings,
   mistypeARule,
   readLongNames,
+  waitForALoad,
 ];
 
 /** @param {Tab} tab @param {string} filesUrl */

@@ -38,6 +38,11 @@ export const isPrimary = (node) => node.role === 'NODE_ROLE_PRIMARY';
 export const answers = (node) => node.keys !== undefined;
 /** @param {Api.Node} node */
 const hasCopy = (node) => isOnline(node) && node.replicationLinkUp !== false;
+/** Such a node may not answer, but it is running, and a restart would only begin the load again. @param {Api.Node} node @param {Api.ClusterStatus} status */
+export const isLoading = (node, status) =>
+  status.findings.some(({ id, object }) => id === 'NODE_LOADING' && object === `node ${address(node)}`);
+/** @param {Api.Node} node @param {Api.ClusterStatus} status */
+export const isDown = (node, status) => !isOnline(node) && !isLoading(node, status);
 
 /** A failed node stays in the shard in which it last answered. A node without a known shard is a shard of its own. @param {Api.ClusterStatus} status */
 export function shardsOf(status) {
@@ -148,7 +153,8 @@ function downText(status) {
 
 /** @param {Api.ClusterStatus} status @param {Finding[]} findings @returns {{tone: Tone, text: string, until?: string}} */
 export function verdict(status, findings) {
-  const down = status.nodes.filter((node) => !isOnline(node)).length;
+  const down = status.nodes.filter((node) => isDown(node, status)).length;
+  const loading = findings.filter(({ id }) => id === 'NODE_LOADING').length;
   const warnings = findings.filter((finding) => finding.severity === 'SEVERITY_WARN').length;
   const refusal = findings
     .filter((finding) => finding.severity === 'SEVERITY_ERROR')
@@ -165,6 +171,10 @@ export function verdict(status, findings) {
   }
   if (down > 0)
     return { tone: status.healthy ? 'warn' : 'bad', text: `All slots are served, but ${count(down, 'node')} cannot be reached.` };
+  if (loading > 0) {
+    const subject = loading === 1 ? '1 node is' : `${count(loading, 'node')} are`;
+    return { tone: status.healthy ? 'warn' : 'bad', text: `${status.healthy ? 'All slots are served, but ' : ''}${subject} loading data.` };
+  }
   if (!status.healthy) return { tone: 'bad', text: 'All slots are served, but the cluster has errors.' };
   if (findings[0]?.id === 'HOT_SHARD')
     return { tone: 'warn', text: 'All slots are served, but one shard has more than its share of the load.' };

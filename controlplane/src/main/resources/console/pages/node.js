@@ -11,15 +11,15 @@ import { nodeBadges, nodeButtons } from '../node-state.js';
 import { poll, state } from '../state.js';
 import { card, code, empty, facts, failure, filterField, loaded, muted, nodeLink, notice, pager, table } from '../widgets.js';
 
-/** @param {Api.Node} node @param {Shard} shard */
-function summary(node, shard) {
+/** @param {Api.Node} node @param {Shard} shard @param {Api.ClusterStatus} status */
+function summary(node, shard, status) {
   const others = shard.nodes.filter((other) => other !== node);
   const lastKnown = answers(node) ? '' : ', last known';
   /** @type {[string, Child][]} */
   const lag = isPrimary(node) ? [] : [['Lag', orUnknown(node.replicationLagBytes, bytes)]];
   return card(
     address(node),
-    h('div.actions', {}, nodeBadges(node, shard), nodeButtons(node)),
+    h('div.actions', {}, nodeBadges(node, shard, status), nodeButtons(node)),
     facts([
       ['Keys', orUnknown(node.keys, whole)],
       ['Memory', orUnknown(node.usedMemoryBytes, bytes)],
@@ -102,7 +102,7 @@ export function node({ signal, query }) {
     const all = events.newestFirst();
     const own = all.filter((event) => event.details.id === id || event.details.replaced === address(shown));
     return [
-      summary(shown, shard),
+      summary(shown, shard, status),
       h('div.stack', {}, findings.length > 0 && card('Findings', null, h('ul.rows.findings', {}, findings.map(findingRow)))),
       clientList(),
       card(

@@ -2,7 +2,7 @@
 // The verdict, the findings with their remedies, and the charts.
 import { sentence } from '../advice.js';
 import { call } from '../api.js';
-import { answers, findingsOf, groupOutage, owningShards, verdict } from '../cluster.js';
+import { answers, findingsOf, groupOutage, isLoading, owningShards, verdict } from '../cluster.js';
 import { h } from '../dom.js';
 import { followEvents } from '../events.js';
 import { findingRow } from '../findings.js';
@@ -36,7 +36,7 @@ export function overview({ signal }) {
         : { tone: /** @type {Tone} */ ('warn'), text: 'The present state of the cluster is unknown.', until: undefined };
     const shards = owningShards(status);
     const keys = shards.reduce((sum, shard) => sum + Number(shard.primary.keys ?? 0), 0);
-    const silent = status.nodes.filter((node) => !answers(node)).length;
+    const silent = status.nodes.filter((node) => !answers(node) && !isLoading(node, status)).length;
     const summary = [
       count(shards.length, 'shard'),
       count(status.nodes.length, 'node') + (silent > 0 ? `, ${silent} down` : ''),

@@ -2,7 +2,7 @@
 // The map of all slots by owner, load or memory.
 import { call } from '../api.js';
 import { isolate, moveSlot } from '../changes.js';
-import { address, isOnline, isPrimary, SLOT_COUNT } from '../cluster.js';
+import { address, isDown, isLoading, isOnline, isPrimary, SLOT_COUNT } from '../cluster.js';
 import { h } from '../dom.js';
 import { bytes, clusterctl, count, toBase64, whole } from '../format.js';
 import { openPlan } from '../review.js';
@@ -197,7 +197,14 @@ export function slots({ signal, query }) {
             table(
               ['Primary', '#Slots'],
               shown.map((node, index) => [
-                [swatch(ownerColour(index)), ' ', nodeLink(node), ' ', !isOnline(node) && badge('bad', 'Down')],
+                [
+                  swatch(ownerColour(index)),
+                  ' ',
+                  nodeLink(node),
+                  ' ',
+                  isDown(node, status) && badge('bad', 'Down'),
+                  isLoading(node, status) && badge('warn', 'Loading'),
+                ],
                 whole(node.slotCount),
               ]),
             ),

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shards by zone, with lag and in-sync sets.
-import { address, answers, failurePointsIn, isOnline, isPrimary, onlyIn, owningShards, shardsOf } from '../cluster.js';
+import { address, answers, failurePointsIn, isDown, isLoading, isOnline, isPrimary, onlyIn, owningShards, shardsOf } from '../cluster.js';
 import { h } from '../dom.js';
 import { bytes, count, orUnknown, ranges, words } from '../format.js';
 import { nodeBadges, nodeButtons } from '../node-state.js';
@@ -9,29 +9,35 @@ import { badge, card, empty, filterField, muted, nodeLink, pager, table } from '
 /** With more zones than this, they are not columns. */
 const ZONE_COLUMNS_MAX = 4;
 
-/** @param {Api.Node} node @param {Shard} shard @param {boolean} withZone */
-function nodeTile(node, shard, withZone) {
+/** @param {Api.Node} node @param {Shard} shard @param {boolean} withZone @param {Api.ClusterStatus} status */
+function nodeTile(node, shard, withZone, status) {
   const holds = isPrimary(node) ? count(node.keys ?? 0, 'key') : `lag ${orUnknown(node.replicationLagBytes, bytes)}`;
   const place = [node.machine !== node.host && node.machine, withZone && node.zone].filter(Boolean).join(' · ');
   return h(
-    `div.node${node === shard.primary && isPrimary(node) ? '.leads' : ''}${isOnline(node) ? '' : '.down'}`,
+    `div.node${node === shard.primary && isPrimary(node) ? '.leads' : ''}${isDown(node, status) ? '.down' : ''}`,
     { role: 'group', 'aria-label': address(node) },
     h('p', {}, h('strong', {}, nodeLink(node)), place && muted(place)),
-    h('p', {}, nodeBadges(node, shard)),
-    muted(answers(node) ? `${holds} · ${orUnknown(node.usedMemoryBytes, bytes)}` : 'No answer · keys unknown'),
+    h('p', {}, nodeBadges(node, shard, status)),
+    muted(
+      isLoading(node, status)
+        ? 'Loading · keys unknown'
+        : answers(node)
+          ? `${holds} · ${orUnknown(node.usedMemoryBytes, bytes)}`
+          : 'No answer · keys unknown',
+    ),
     isOnline(node) && h('p', {}, nodeButtons(node)),
   );
 }
 
-/** @param {Shard} shard */
-const shardLabel = ({ primary, inSync }) =>
+/** @param {Shard} shard @param {Api.ClusterStatus} status */
+const shardLabel = ({ primary, inSync }, status) =>
   h(
     'div.shard',
     {},
     h('strong', {}, count(primary.slotCount, 'slot')),
     muted(ranges(primary.slots)),
     muted(words(inSync?.mode ?? 'async')),
-    primary.slotCount > 0 && !answers(primary) && badge('bad', 'Primary down'),
+    primary.slotCount > 0 && !answers(primary) && !isLoading(primary, status) && badge('bad', 'Primary down'),
     inSync?.waitsFor && badge('bad', `Waits for ${inSync.waitsFor}`),
   );
 
@@ -39,7 +45,7 @@ const shardLabel = ({ primary, inSync }) =>
 function zoneCard(status, zone) {
   const nodes = status.nodes.filter((node) => node.zone === zone);
   const primaries = nodes.filter((node) => node.slotCount > 0).length;
-  const down = nodes.filter((node) => !isOnline(node)).length;
+  const down = nodes.filter((node) => isDown(node, status)).length;
   const exposed = onlyIn(owningShards(status), zone).length;
   return card(
     `Zone ${zone}`,
@@ -82,14 +88,14 @@ export function topology() {
               table(
                 ['Shard', ...columns.map((zone) => (zone === undefined ? 'Nodes' : zone || 'Zone unknown'))],
                 shown.map((shard) => [
-                  shardLabel(shard),
+                  shardLabel(shard, status),
                   ...columns.map((zone) =>
                     h(
                       'div.nodes',
                       {},
                       shard.nodes
                         .filter((node) => zone === undefined || node.zone === zone)
-                        .map((node) => nodeTile(node, shard, zone === undefined)),
+                        .map((node) => nodeTile(node, shard, zone === undefined, status)),
                     ),
                   ),
                 ]),
