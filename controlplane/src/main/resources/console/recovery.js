@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The parts of a recovery plan: all copies, what each node has, and the choice to give up keys.
+import { addressed } from './advice.js';
 import { recoverWithLoss } from './changes.js';
 import { answers, owningShards } from './cluster.js';
 import { h } from './dom.js';
@@ -54,7 +55,7 @@ const inventoryRow = ({ slots, kind, state, place, name, keys, ageMs, newest }) 
 export const inventoryCard = (check, paged) =>
   card(
     'All known copies',
-    muted('Backups and archives are loaded with clusterctl recover --from PLACE'),
+    muted(`Backups and archives are loaded with ${addressed('clusterctl recover --from PLACE')}`),
     loaded(check, 'Asking the nodes…', ({ inventory }) => [
       paged(inventory.filter(isCopy), (shown) => table(['Slots', 'Copy', 'Where', '#Keys', '#Age', '#State'], shown.map(inventoryRow))),
       inventory.filter((row) => !isCopy(row)).map(lastSize),
