@@ -54,6 +54,22 @@ It is empty for all others. The answer is kept, so that Kubernetes is not asked 
 {{- if or (kindIs "invalid" .) (eq (toString .) "auto") }}yes{{ end -}}
 {{- end -}}
 
+{{/* The number of `pods` and the `added` ones of the StatefulSet that `shard` has now, as JSON. The answer is kept. */}}
+{{- define "dunlin.runningShard" -}}
+{{- $name := printf "%s-shard-%d" (include "dunlin.fullname" .root) .shard -}}
+{{- if not (hasKey .root $name) -}}
+{{- $set := lookup "apps/v1" "StatefulSet" .root.Release.Namespace $name | default dict -}}
+{{- $added := dig "metadata" "annotations" "dunlin.io/added-pods" "" $set | splitList "," -}}
+{{- $_ := set .root $name (dict "pods" (dig "spec" "replicas" 0 $set) "added" $added | toJson) -}}
+{{- end -}}
+{{- get .root $name -}}
+{{- end -}}
+
+{{/* How many pods `shard` has now; 0 if it does not exist. */}}
+{{- define "dunlin.runningPods" -}}
+{{- (include "dunlin.runningShard" . | fromJson).pods | int -}}
+{{- end -}}
+
 {{/* "yes" when a node has a volume claim that is smaller than it should be. */}}
 {{- define "dunlin.smallVolumes" -}}
 {{- $wanted := include "dunlin.bytes" (include "dunlin.volumeSize" .) | int64 -}}

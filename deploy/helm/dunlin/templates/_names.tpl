@@ -96,6 +96,11 @@ argocd.argoproj.io/sync-options: Prune=false
 {{- end }}
 {{- end -}}
 
+{{/* The annotation of an object that is meant to change after Helm has stored it. Flux's drift correction would undo that at every interval. */}}
+{{- define "dunlin.mayDrift" -}}
+helm.toolkit.fluxcd.io/driftDetection: disabled
+{{- end -}}
+
 {{/* A quantity of memory such as 2Gi, in bytes. */}}
 {{- define "dunlin.bytes" -}}
 {{- $units := dict "" 1 "k" 1000 "M" 1000000 "G" 1000000000 "T" 1000000000000 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 -}}

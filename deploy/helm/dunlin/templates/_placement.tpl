@@ -68,12 +68,7 @@ control plane has removed their nodes and shrinks the StatefulSet. If it cannot 
 */}}
 {{- define "dunlin.podCount" -}}
 {{- $root := .root -}}
-{{- $name := printf "%s-shard-%d" (include "dunlin.fullname" $root) .shard -}}
-{{- if not (hasKey $root $name) -}}
-{{- $set := lookup "apps/v1" "StatefulSet" $root.Release.Namespace $name | default dict -}}
-{{- $_ := set $root $name (dig "spec" "replicas" 0 $set | int) -}}
-{{- end -}}
-{{- $running := get $root $name | int -}}
+{{- $running := include "dunlin.runningPods" . | int -}}
 {{- $wanted := add1 $root.Values.cluster.replicas | int -}}
 {{- if include "dunlin.controlAccount" $root -}}
 {{- max $running $wanted -}}

@@ -31,6 +31,10 @@ rules:
     resources: [statefulsets]
     resourceNames: [{{ include "dunlin.controlName" . }}]
     verbs: [get]
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [{{ $fullname }}-upgraded]
+    verbs: [get]
 ---
 {{- include "dunlin.binding" (dict "root" . "name" (include "dunlin.controlName" .) "labels" "app.kubernetes.io/component: control-plane" "keep" "") }}
 {{- range $shard := until (int .Values.cluster.shards) }}

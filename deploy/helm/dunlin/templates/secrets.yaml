@@ -9,7 +9,7 @@
 {{- $all := merge dict $data $existing }}
 {{- if include "dunlin.passwordInRevisions" . }}
 ---
-{{ include "dunlin.secret" (dict "root" . "name" $name "data" $data "annotations" (include "dunlin.keep" .)) }}
+{{ include "dunlin.secret" (dict "root" . "name" $name "data" $data "annotations" (print (include "dunlin.mayDrift" .) (include "dunlin.keep" .))) }}
 {{- else if not (deepEqual $all $existing) }}
 ---
 {{ include "dunlin.secret" (dict "root" . "name" $name "data" $all "annotations" (include "dunlin.generated" .)) }}

@@ -4,6 +4,7 @@
 {{- range $shard := until (int .Values.cluster.shards) }}
 {{- with $ }}
 {{- $name := printf "%s-shard-%d" (include "dunlin.fullname" .) $shard }}
+{{- $pods := include "dunlin.podCount" (dict "root" . "shard" $shard) | int }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -17,13 +18,18 @@ metadata:
   annotations:
     dunlin.io/update-strategy: {{ include "dunlin.updateStrategy" . }}
     dunlin.io/pods: {{ add1 .Values.cluster.replicas | quote }}
+    {{- include "dunlin.addedPodsAnnotations" (dict "root" . "shard" $shard) | nindent 4 }}
+    {{- if gt $pods (add1 .Values.cluster.replicas) }}
+    # The control plane will lower `replicas`.
+    {{- include "dunlin.mayDrift" . | nindent 4 }}
+    {{- end }}
     {{- if .Values.persistence.enabled }}
     dunlin.io/volume-size: {{ include "dunlin.volumeSize" . }}
     {{- end }}
     {{- include "dunlin.keep" . | trim | nindent 4 }}
 spec:
   serviceName: {{ include "dunlin.nodesService" . }}
-  replicas: {{ include "dunlin.podCount" (dict "root" . "shard" $shard) }}
+  replicas: {{ $pods }}
   podManagementPolicy: Parallel
   minReadySeconds: {{ .Values.minReadySeconds }}
   updateStrategy:
@@ -182,7 +188,7 @@ spec:
         {{- end }}
   {{- if .Values.persistence.enabled }}
   persistentVolumeClaimRetentionPolicy:
-    whenDeleted: {{ .Values.persistence.whenDeleted }}
+    whenDeleted: {{ include "dunlin.whenDeleted" (dict "root" . "shard" $shard) }}
     whenScaled: Retain
   volumeClaimTemplates:
     - metadata:

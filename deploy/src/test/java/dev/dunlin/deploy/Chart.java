@@ -30,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.BeanDescription;
@@ -109,7 +110,7 @@ final class Chart {
         return helm(FOLDER, values);
     }
 
-    /// Also renders the pod of `helm test`.
+    /// Also renders all other hooks, such as the pod of `helm test`.
     static HelmTemplate withTestPod(String values, Path temp) throws IOException {
         return helm(copyWithout("helm.sh/hook: .*", temp), values);
     }
@@ -185,19 +186,29 @@ final class Chart {
 
     /// {@return the ConfigMaps and Secrets, for [HelmTemplate#given]}
     Map<String, String> stored() {
-        Map<String, String> stored = new HashMap<>();
-        for (HasMetadata object : objects) {
-            if (object instanceof ConfigMap || object instanceof Secret) {
-                String path =
-                        "/api/v1/namespaces/%s/%s/%s"
-                                .formatted(
-                                        NAMESPACE,
-                                        object.getPlural(),
-                                        object.getMetadata().getName());
-                stored.put(path, Serialization.asJson(object));
-            }
+        return byPath(object -> object instanceof ConfigMap || object instanceof Secret);
+    }
+
+    /// {@return all objects, for [HelmTemplate#given]}
+    Map<String, String> running() {
+        return byPath(_ -> true);
+    }
+
+    private Map<String, String> byPath(Predicate<HasMetadata> wanted) {
+        Map<String, String> json = new HashMap<>();
+        for (HasMetadata object : objects.stream().filter(wanted).toList()) {
+            String version = object.getApiVersion();
+            String path =
+                    "/%s/%s/namespaces/%s/%s/%s"
+                            .formatted(
+                                    version.contains("/") ? "apis" : "api",
+                                    version,
+                                    NAMESPACE,
+                                    object.getPlural(),
+                                    object.getMetadata().getName());
+            json.put(path, Serialization.asJson(object));
         }
-        return stored;
+        return json;
     }
 
     /// The StatefulSets of nodes, in the shards' order.

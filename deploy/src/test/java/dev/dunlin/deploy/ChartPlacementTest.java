@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -166,14 +165,7 @@ class ChartPlacementTest {
 
     /// {@return the chart, for a release that runs with these values}
     private static HelmTemplate upgrade(HelmTemplate running) {
-        Chart chart = running.render();
-        Map<String, String> objects = chart.stored();
-        for (StatefulSet set : chart.shards()) {
-            objects.put(
-                    "/apis/apps/v1/namespaces/shop/statefulsets/" + set.getMetadata().getName(),
-                    Serialization.asJson(set));
-        }
-        return helm().given(objects);
+        return helm().given(running.render().running());
     }
 
     @Test
@@ -185,10 +177,12 @@ class ChartPlacementTest {
                 .allSatisfy(set -> {
                     assertThat(set.getSpec().getReplicas()).isEqualTo(5);
                     assertThat(set.getMetadata().getAnnotations())
-                            .containsEntry("dunlin.io/pods", "2");
+                            .containsEntry("dunlin.io/pods", "2")
+                            .containsEntry("helm.toolkit.fluxcd.io/driftDetection", "disabled");
                     assertThat(chart.named(Service.class, set.getMetadata().getName() + "-4"))
                             .isNotNull();
                 });
+        assertThat(upgrade(helm()).call()).doesNotContain("driftDetection");
     }
 
     @Test

@@ -81,6 +81,10 @@ class ChartSecurityTest {
             chart = Chart.revision("default.yaml").given(chart.stored()).render();
 
             assertThat(chart.named(Secret.class, AUTH).getData()).isEqualTo(password);
+            assertThat(chart.named(Secret.class, AUTH).getMetadata().getAnnotations())
+                    .as("Flux must not undo a renewal")
+                    .containsEntry("helm.toolkit.fluxcd.io/driftDetection", "disabled")
+                    .containsEntry("helm.sh/resource-policy", "keep");
         }
     }
 

@@ -20,7 +20,14 @@ final class FakeKubernetes implements AutoCloseable {
     private static final Map<String, String> KINDS =
             Map.of(
                     "/apis/apps/v1", kinds("apps/v1", "StatefulSet"),
-                    "/api/v1", kinds("v1", "PersistentVolumeClaim", "ConfigMap", "Secret", "Pod"));
+                    "/api/v1",
+                            kinds(
+                                    "v1",
+                                    "PersistentVolumeClaim",
+                                    "ConfigMap",
+                                    "Secret",
+                                    "Pod",
+                                    "Service"));
 
     private final HttpServer server;
     private final Map<String, String> objects;
