@@ -26,8 +26,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the StatefulSets of one Helm release, restarts its pods, and deletes shards that are no
@@ -64,6 +66,7 @@ public final class KubernetesPlatform implements Platform {
     private final String namespace;
     private final ShardNames names;
     private final Volumes volumes;
+    private final AddedPods addedPods;
     private final LongSupplier clockNs;
 
     /// When the pods of the shard that is being dropped were first seen to be gone, null before
@@ -81,6 +84,7 @@ public final class KubernetesPlatform implements Platform {
         this.namespace = namespace;
         this.names = new ShardNames(name);
         this.volumes = new Volumes(client, namespace, clockNs);
+        this.addedPods = new AddedPods(client, namespace, names);
     }
 
     /// {@return the platform for the release called `name` in this pod's namespace, with this pod's
@@ -141,8 +145,17 @@ public final class KubernetesPlatform implements Platform {
                 unsettled = "pods of " + set.getMetadata().getName() + " are not available yet";
             }
         }
+        Set<String> added = addedPods.provisional(sets, warnings::add);
+        Set<HostPort> provisional =
+                layout.places().stream()
+                        .filter(place -> added.contains(ShardNames.pod(place)))
+                        .collect(Collectors.toSet());
         return new Facts(
-                outdated, unsettled, surplus(layout).or(() -> surplusPods(layout, sets)), warnings);
+                outdated,
+                provisional,
+                unsettled,
+                surplus(layout).or(() -> surplusPods(layout, sets)),
+                warnings);
     }
 
     private @Nullable StatefulSet statefulSet(int shard) throws IOException {

@@ -50,19 +50,22 @@ public interface Platform extends AutoCloseable {
     /// What the platform says about the processes.
     ///
     /// @param outdated places whose process has to be restarted to get its new settings or program
+    /// @param provisional places that are removed again if the change that has added them fails, so no node may join there yet
     /// @param unsettled what is being started or stopped just now, as text; empty when nothing is
     /// @param surplus the next processes to be ended once their nodes have left the cluster
     /// @param warnings what people should know, such as a shard without processes
     record Facts(
             Set<HostPort> outdated,
+            Set<HostPort> provisional,
             String unsettled,
             Optional<Surplus> surplus,
             List<String> warnings) {
-        static final Facts NONE = new Facts(Set.of(), "", Optional.empty(), List.of());
+        static final Facts NONE = new Facts(Set.of(), Set.of(), "", Optional.empty(), List.of());
 
-        /// Copies set and list.
+        /// Copies the sets and the list.
         public Facts {
             outdated = Set.copyOf(outdated);
+            provisional = Set.copyOf(provisional);
             warnings = List.copyOf(warnings);
         }
     }

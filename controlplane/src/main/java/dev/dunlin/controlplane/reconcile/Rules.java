@@ -69,6 +69,7 @@ final class Rules {
                         rules::newcomers,
                         rules::attachments,
                         rules::departed,
+                        rules::provisional,
                         rules.durability::change,
                         rules::slots,
                         rules::surplusNodes,
@@ -124,7 +125,8 @@ final class Rules {
         Decision waiting = null;
         for (int shard = 0; shard < layout.shards().size(); shard++) {
             for (HostPort place : layout.shards().get(shard)) {
-                if (observation.nodes().get(place) instanceof UnknownNode unknown) {
+                if (observation.nodes().get(place) instanceof UnknownNode unknown
+                        && !isProvisional(place)) {
                     Decision decision = newcomer(shard, place, unknown);
                     if (!(decision instanceof Decision.Wait)) {
                         return decision;
@@ -134,6 +136,22 @@ final class Rules {
             }
         }
         return waiting;
+    }
+
+    /// Waits for nodes that may be removed without notice. They must get neither slots nor votes (ADR 139).
+    private @Nullable Decision provisional() {
+        for (HostPort place : layout.places()) {
+            if (observation.nodes().get(place) instanceof UnknownNode && isProvisional(place)) {
+                return new Decision.Wait(
+                        place
+                                + " joins when the upgrade that has added it has succeeded; if that has failed or has skipped its hooks, repeat helm upgrade");
+            }
+        }
+        return null;
+    }
+
+    private boolean isProvisional(HostPort place) {
+        return observation.platform().provisional().contains(place);
     }
 
     private Decision newcomer(int shard, HostPort place, UnknownNode unknown) {

@@ -229,6 +229,32 @@ class KubernetesPlatformTest {
         assertThat(api.bodies.getFirst()).contains("/spec/replicas\",\"value\":2");
     }
 
+    @Test
+    void givenAnAddedPod_whenObserved_thenItIsProvisionalUntilItsOwnRevisionHasSucceeded()
+            throws IOException {
+        String upgraded = CORE + "configmaps/orders-upgraded";
+        api.objects.computeIfPresent(
+                SETS + "orders-shard-2",
+                (_, json) ->
+                        json.replace(
+                                "\"annotations\":{",
+                                """
+                                "annotations":{"dunlin.io/added-pods":"orders-shard-2-1","dunlin.io/added-in-revision":"7",
+                                """));
+        assertThat(platform.observe(layout()).provisional()).containsExactly(place(2, 1));
+
+        object(upgraded, "v1", "ConfigMap", "", ",\"data\":{\"revision\":\"5\"}");
+        assertThat(platform.observe(layout()).provisional()).containsExactly(place(2, 1));
+
+        object(upgraded, "v1", "ConfigMap", "", ",\"data\":{\"revision\":\"7\"}");
+        assertThat(platform.observe(layout()).provisional()).isEmpty();
+
+        api.refused.put("GET " + upgraded, 403);
+        Facts forbidden = platform.observe(layout());
+        assertThat(forbidden.provisional()).containsExactly(place(2, 1));
+        assertThat(forbidden.warnings()).singleElement().asString().contains("orders-upgraded");
+    }
+
     private void drop() throws IOException {
         platform.drop(platform.observe(layout()).surplus().orElseThrow());
     }

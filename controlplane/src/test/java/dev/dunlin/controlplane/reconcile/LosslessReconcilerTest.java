@@ -383,7 +383,7 @@ class LosslessReconcilerTest {
     private final class Restarts implements Platform {
         @Override
         public Facts observe(Layout layout) {
-            return new Facts(outdated, "", Optional.empty(), List.of());
+            return new Facts(outdated, Set.of(), "", Optional.empty(), List.of());
         }
 
         @Override

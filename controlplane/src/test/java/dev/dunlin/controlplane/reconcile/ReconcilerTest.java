@@ -51,6 +51,30 @@ class ReconcilerTest {
     }
 
     @Test
+    void givenPodsOfAnUnfinishedUpgrade_whenKept_thenOthersAreRepairedAndTheyJoinOnlyAfterIt()
+            throws Exception {
+        Layout before = layout(3, 1);
+        keep(before);
+        Layout larger = layout(4, 2);
+        platform.provisional.addAll(larger.places());
+        before.places().forEach(platform.provisional::remove);
+        cluster.loseVolume(node(1, 1));
+
+        try (var kept = new Kept(larger, Fault.NONE, 0)) {
+            for (int turn = 0; turn < 10; turn++) {
+                kept.turn();
+            }
+            assertThat(kept.reconciler.status()).contains("repeat helm upgrade");
+        }
+        assertThat(members()).hasSize(6);
+        assertShards(3, 1);
+
+        platform.provisional.clear();
+        keep(larger);
+        assertShards(4, 2);
+    }
+
+    @Test
     void givenFewerShards_whenKept_thenTheOthersAreEmptyAndForgotten() throws Exception {
         keep(layout(5, 1));
 
@@ -453,13 +477,14 @@ class ReconcilerTest {
     private final class FakePlatform implements Platform {
         boolean budgetUsedUp;
         final Set<HostPort> outdated = new HashSet<>();
+        final Set<HostPort> provisional = new HashSet<>();
         final List<HostPort> restarted = new ArrayList<>();
         final List<HostPort> ledWhenRestarted = new ArrayList<>();
         Optional<Surplus> surplus = Optional.empty();
 
         @Override
         public Facts observe(Layout layout) {
-            return new Facts(outdated, "", surplus, List.of());
+            return new Facts(outdated, provisional, "", surplus, List.of());
         }
 
         @Override
