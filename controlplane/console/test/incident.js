@@ -167,6 +167,7 @@ const replies = () => ({
     problems: [],
     commands: ['KEYS', 'SORT', 'INFO'].map((command, n) => ({
       command,
+      user: '',
       address: address(4),
       timeMs: `${NOW + n}`,
       durationMicroseconds: `${9000 - n}`,

@@ -68,6 +68,7 @@ function replies() {
     'ConsoleService/ListSlowCommands': {
       problems: [],
       commands: list(200, (n) => ({
+        user: '',
         address: address(n),
         timeMs: `${now}`,
         durationMicroseconds: '20000',

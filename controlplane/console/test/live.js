@@ -41,6 +41,7 @@ export async function lookAround(tab, cluster) {
 
   await tab.go('Traffic');
   for (const text of [HOT_KEY, CLIENT_NAME, SECRET_VALUE]) await tab.see(text);
+  await page.getByRole('row').filter({ hasText: SECRET_VALUE }).getByRole('cell', { name: 'default', exact: true }).first().waitFor();
   await tab.button('Scan…').click();
   await tab.button('Scan').click();
   await tab.see('report:yearly');

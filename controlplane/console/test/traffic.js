@@ -33,6 +33,24 @@ async function twoUsers(tab, cluster) {
   await cluster.send(port, 'ACL', 'DELUSER', USER);
 }
 
+/** A user who is silent during the first second of a measurement. @param {Tab} tab @param {Cluster} cluster */
+async function rareUser(tab, cluster) {
+  const { port } = cluster;
+  await cluster.send(port, 'ACL', 'SETUSER', 'rare', 'on', 'nopass', '+@all');
+  await cluster.send(port, 'AUTH', 'rare', 'any');
+  let sent = Promise.resolve('');
+  const sender = setInterval(() => (sent = sent.then(() => cluster.send(port, 'PING'))), 1000);
+  try {
+    await card(tab, 'Users').getByText('averages of ten seconds').waitFor();
+  } finally {
+    clearInterval(sender);
+  }
+  await sent;
+  assert.equal(await card(tab, 'Users').getByText('rare', { exact: true }).count(), 1);
+  await cluster.send(port, 'AUTH', 'default', cluster.password);
+  await cluster.send(port, 'ACL', 'DELUSER', 'rare');
+}
+
 /** Changes the real replies of a method. @param {Tab} tab @param {string} method @param {object} fields */
 const override = ({ page }, method, fields) =>
   page.route(`**/api/v1/${method}`, async (route) => route.fulfill({ json: { ...(await (await route.fetch()).json()), ...fields } }));
@@ -42,6 +60,7 @@ export async function traffic(tab, cluster) {
   const { page } = tab;
   await tab.signIn(cluster.url, cluster.adminToken);
   await twoUsers(tab, cluster);
+  await rareUser(tab, cluster);
 
   const slot = (await cluster.send(cluster.port, 'CLUSTER', 'KEYSLOT', HOT_KEY)).slice(1);
   await tab.go('Overview');
@@ -49,7 +68,15 @@ export async function traffic(tab, cluster) {
   await tab.see(`The hottest key of slot ${slot} is ${HOT_KEY}.`);
   await tab.check('traffic-users');
 
-  const slow = { address: 'node', timeMs: '1', durationMicroseconds: '1', clientName: '', clientAddress: 'client', arguments: [] };
+  const slow = {
+    address: 'node',
+    timeMs: '1',
+    durationMicroseconds: '1',
+    clientName: '',
+    clientAddress: 'client',
+    user: '',
+    arguments: [],
+  };
   const commands = ['PING', 'FUNCTION', 'FCALL'].map((command) => ({ ...slow, command }));
   await override(tab, 'ConsoleService/ListSlowCommands', { commands });
   await override(tab, 'LoadService/Get', {
@@ -66,6 +93,6 @@ export async function traffic(tab, cluster) {
   await tab.see('FCALL');
   assert.deepEqual(await card(tab, 'Slow commands').locator('td code').allInnerTexts(), ['FCALL']);
   assert.deepEqual(tab.errors, []);
-  await page.unrouteAll({ behavior: 'wait' });
+  await page.unrouteAll({ behavior: 'ignoreErrors' });
   await page.close();
 }

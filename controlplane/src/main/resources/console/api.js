@@ -42,9 +42,9 @@ async function post(method, request, signal) {
   throw new ApiError(body.error ?? { code: 'HTTP', text: `The request failed with HTTP status ${response.status}.` });
 }
 
-/** @template {keyof Api.Replies} M @param {M} method @returns {Promise<Api.Replies[M]>} */
-export async function call(method, request = {}) {
-  return (await post(method, request, AbortSignal.timeout(CALL_MS))).json().catch(noAnswer);
+/** @template {keyof Api.Replies} M @param {M} method @param {AbortSignal[]} signals end the call @returns {Promise<Api.Replies[M]>} */
+export async function call(method, request = {}, ...signals) {
+  return (await post(method, request, AbortSignal.any([AbortSignal.timeout(CALL_MS), ...signals]))).json().catch(noAnswer);
 }
 
 /**

@@ -27,10 +27,13 @@ import {
 const OWN_COMMANDS = /^(info|cluster|latency|slowlog|hotkeys|config|acl|storedconfig|replconf|psync|hello|auth|client|ping|function)$/i;
 
 const REQUEST = { usersMax: 10, keysMax: 5, slotsMax: 1000, windowMs: 1000 };
+
+/** One second misses a user who sends a slow script now and then. So the users are measured again, without slowing the nodes. */
+const USERS_REQUEST = { usersMax: 10, windowMs: 10_000 };
 const MEASURING = 'Measuring for one second…';
 
 /** @param {Api.ClusterLoad} measurement */
-function users({ users }) {
+function users({ users, windowMs }) {
   const { busiest = [], omitted = 0, unavailable = [] } = users ?? {};
   return [
     unavailable.map((sentence) => notice('info', capital(sentence))),
@@ -48,6 +51,7 @@ function users({ users }) {
           ]),
         ),
     omitted > 0 && muted(`and ${count(omitted, 'more user')}`),
+    muted(windowMs === REQUEST.windowMs ? 'This is one second. Measuring for ten more seconds…' : 'These are the averages of ten seconds.'),
   ];
 }
 
@@ -89,15 +93,28 @@ function hotKeys({ keys, shards, slots }, hotSlot) {
   ];
 }
 
-/** The users and the hot keys, which one measurement finds. @param {string | null} hotSlot the slot whose key the reader looks for */
-function measuredLoad(hotSlot) {
+/**
+ * The users and the hot keys, which a measurement finds.
+ * @param {string | null} hotSlot the slot whose key the reader looks for @param {AbortSignal} signal
+ */
+function measuredLoad(hotSlot, signal) {
+  // A browser has only six connections to the control plane, so a measurement that nobody waits for must end.
+  let running = new AbortController();
   /** @type {Loaded<Api.ClusterLoad>} */
   let result = {};
+  /** @type {Loaded<Api.ClusterLoad>} */
+  let longer = {};
   // Tracking keys costs the nodes CPU time, so it is not repeated unasked.
-  const measure = () => load((result = {}), () => call('LoadService/Get', REQUEST));
+  const measure = async () => {
+    running.abort();
+    const { signal: replaced } = (running = new AbortController());
+    const later = (longer = {});
+    await load((result = {}), () => call('LoadService/Get', REQUEST));
+    if (!result.error) await load(later, () => call('LoadService/Get', USERS_REQUEST, signal, replaced));
+  };
   void measure();
-  /** @param {string} title @param {(measurement: Api.ClusterLoad) => Child} view */
-  const measured = (title, view) =>
+  /** @param {string} title @param {Loaded<Api.ClusterLoad>} shown @param {(measurement: Api.ClusterLoad) => Child} view */
+  const measured = (title, shown, view) =>
     card(
       title,
       h(
@@ -106,10 +123,13 @@ function measuredLoad(hotSlot) {
         commandLine('clusterctl top --once'),
         action('Measure again', 'viewer', () => [measure(), redraw()]),
       ),
-      loaded(result, MEASURING, view),
+      loaded(shown, MEASURING, view),
     );
   return () => {
-    const cards = [measured('Users', users), measured('Hot keys', (measurement) => hotKeys(measurement, hotSlot))];
+    const cards = [
+      measured('Users', longer.value || longer.error ? longer : result, users),
+      measured('Hot keys', result, (measurement) => hotKeys(measurement, hotSlot)),
+    ];
     return hotSlot === null ? cards : cards.reverse();
   };
 }
@@ -129,7 +149,12 @@ function slowCommands(signal) {
   const matching = (commands) =>
     commands
       .filter((slow) => which === 'all' || !OWN_COMMANDS.test(slow.command))
-      .filter((slow) => [commandText(slow), slow.address, slow.clientName, slow.clientAddress].join(' ').toLowerCase().includes(filter))
+      .filter((slow) =>
+        [commandText(slow), slow.address, printable(slow.user), slow.clientName, slow.clientAddress]
+          .join(' ')
+          .toLowerCase()
+          .includes(filter),
+      )
       .sort((a, b) => Number(b[order]) - Number(a[order]));
   return () =>
     card(
@@ -138,7 +163,7 @@ function slowCommands(signal) {
         'div.actions',
         {},
         !may('admin') && muted('Only an admin sees arguments'),
-        filterField('Command, node or client', (text) => (filter = text)),
+        filterField('Command, node, user or client', (text) => (filter = text)),
         choice(
           'Commands',
           [
@@ -164,10 +189,11 @@ function slowCommands(signal) {
           ? empty(commands.length === 0 ? 'The slow logs are empty.' : 'No command matches.')
           : paged(matching(commands), (shown) =>
               table(
-                ['Command', 'Node', 'Client', 'When', '#Duration'],
+                ['Command', 'Node', 'User', 'Client', 'When', '#Duration'],
                 shown.map((slow) => [
                   code(commandText(slow)),
                   slow.address,
+                  printable(slow.user) || 'unknown',
                   slow.clientName || slow.clientAddress,
                   date(slow.timeMs),
                   duration(slow.durationMicroseconds),
@@ -253,6 +279,6 @@ function bigKeys(signal) {
 
 /** @type {PageSetup} */
 export function traffic({ signal, query }) {
-  const views = [measuredLoad(query.get('slot')), slowCommands(signal), bigKeys(signal)];
+  const views = [measuredLoad(query.get('slot'), signal), slowCommands(signal), bigKeys(signal)];
   return () => views.map((view) => view());
 }

@@ -64,7 +64,7 @@ record SlowCommands(NodeClient client, Round round) {
     private ListSlowCommandsResponse read(HostPort node, int count, boolean withArguments) {
         var answer = ListSlowCommandsResponse.newBuilder();
         try {
-            for (Reply entry : client.ask(node, "SLOWLOG", "GET", Integer.toString(count)).list()) {
+            for (Reply entry : entries(node, Integer.toString(count))) {
                 List<Reply> fields = entry.list();
                 if (fields.size() >= 6 && !fields.get(3).list().isEmpty()) {
                     answer.addCommands(command(node, fields, withArguments));
@@ -74,6 +74,18 @@ record SlowCommands(NodeClient client, Round round) {
             answer.addProblems(e.text());
         }
         return answer.build();
+    }
+
+    private List<Reply> entries(HostPort node, String count) throws NodeException {
+        try {
+            return client.ask(node, "SLOWLOG", "GET", count, "WITHUSERS").list();
+        } catch (NodeException refused) {
+            if (refused.reason() != NodeException.Reason.OTHER) {
+                throw refused;
+            }
+            // Redis and Valkey do not log the user.
+            return client.ask(node, "SLOWLOG", "GET", count).list();
+        }
     }
 
     private static SlowCommand command(HostPort node, List<Reply> fields, boolean withArguments) {
@@ -86,6 +98,10 @@ record SlowCommands(NodeClient client, Round round) {
                         .setCommand(text(words.getFirst()).toUpperCase(Locale.ROOT))
                         .setClientAddress(text(fields.get(4)))
                         .setClientName(text(fields.get(5)));
+        // In Redis, the seventh field is a number.
+        if (fields.size() > 6 && fields.get(6) instanceof Reply.Text user) {
+            command.setUser(ByteString.copyFrom(text(user), ISO_8859_1));
+        }
         if (withArguments) {
             words.stream()
                     .skip(1)
