@@ -11,6 +11,7 @@ import { incident } from './incident.js';
 import { thousandNodes } from './large.js';
 import { changeSetting, lookAround, loseProcesses, rebalance, viewOnly } from './live.js';
 import { openTab } from './open-tab.js';
+import { loseAShard } from './shard-lost.js';
 import { stalls } from './stalls.js';
 import { Tab } from './tab.js';
 import { traffic } from './traffic.js';
@@ -34,7 +35,8 @@ const args = [
 const browser = await chromium.launch({ executablePath: process.env.CHROMIUM, args, handleSIGINT: false, handleSIGTERM: false });
 const tab = await Tab.open(browser, values.pictures);
 const cluster = new Cluster(root, Number(values.port));
-process.on('exit', () => cluster.stop());
+const stop = () => cluster.stop();
+process.on('exit', stop);
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
 
 try {
@@ -56,6 +58,10 @@ try {
   if (values.cost) await measureCost(tab, cluster);
   await freezePrimary(tab, cluster);
   await loseProcesses(tab, cluster);
+  await Promise.all(browser.contexts().map((context) => context.close()));
+  process.off('exit', stop);
+  stop();
+  await loseAShard(browser, root, cluster.port);
   console.log('the console has passed');
 } catch (error) {
   for (const page of browser.contexts().flatMap((context) => context.pages())) {
