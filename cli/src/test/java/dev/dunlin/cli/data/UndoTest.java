@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.cluster.LoadReport;
 import dev.dunlin.cli.Cli;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
@@ -27,6 +28,7 @@ class UndoTest {
     @AutoClose static TestServers shop;
     static Path place;
     static Map<String, String> beforeFlush;
+    static long lockExpiresMs;
 
     @BeforeAll
     static void makeMistakes() throws Exception {
@@ -71,6 +73,8 @@ class UndoTest {
                 shop.run("SET job:" + key + " open", "APPEND job:" + key + " !");
             }
             shop.run("SET asked open", "SETRANGE asked 0 x");
+            lockExpiresMs = System.currentTimeMillis() + 5000;
+            shop.run("SET lock held PXAT " + lockExpiresMs, "PERSIST lock");
             TestServers.between();
             shop.run("SET job:rewritten paid", "SET job:same open!");
             archive.stop();
@@ -184,6 +188,15 @@ class UndoTest {
 
         assertThat(result.status()).as(result.err()).isEqualTo(4);
         assertThat(shop.run("GET asked")).isEqualTo("meanwhile");
+    }
+
+    @Test
+    void givenATtlThatWouldHaveRunOut_whenItsRemovalIsUndone_thenTheKeyIsGone() throws Exception {
+        Await.until("it would have expired", () -> System.currentTimeMillis() > lockExpiresMs);
+
+        undo("--key lock --command persist");
+
+        assertThat(shop.run("EXISTS lock")).isEqualTo("0");
     }
 
     @Test

@@ -67,6 +67,7 @@ public final class Replay {
     private byte[] presentKey = {};
     private String history = "";
     private long offset = -1;
+    private boolean deletesExpired;
 
     public Replay(Pass pass, Input input, Output out) {
         this(pass, input, out, _ -> {});
@@ -105,6 +106,11 @@ public final class Replay {
     /// Says that the input lacks slots in which the filter would take no key.
     public void lacksFilteredSlots() {
         pass.tally().filtered().markIncomplete();
+    }
+
+    /// Says that a key which has expired must not exist afterwards, as when the write that took its TTL away is undone.
+    public void deleteExpiredKeys() {
+        deletesExpired = true;
     }
 
     public LogReplay log() {
@@ -213,6 +219,9 @@ public final class Replay {
         if ((expired || (expires && TemporaryKeys.isTemporary(key)))
                 && pass.log() == Pass.Log.NONE) {
             pass.tally().expired().increment();
+            if (expired && deletesExpired) {
+                delete(entry.db(), key);
+            }
             return;
         }
         if (!expired) {

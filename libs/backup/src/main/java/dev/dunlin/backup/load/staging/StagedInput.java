@@ -126,6 +126,9 @@ public final class StagedInput implements Input, Closeable {
     public void read(Replay replay, Progress.Phase phase) throws IOException {
         for (int part = 0; part < parts.size(); part++) {
             Input result = parts.size() == 1 && last != null ? last : stage(part);
+            if (inputs.getLast().undoesWrites()) {
+                replay.deleteExpiredKeys();
+            }
             result.read(replay, quiet.phase());
             for (EarlierValues.Key key : created) {
                 replay.delete(key.database(), key.bytes());
