@@ -5,6 +5,15 @@
 {{- with include "dunlin.tooOldRelease" . -}}
 {{- fail (printf "The release %s runs Dunlin %s, but a rolling upgrade must start from 1.3.0 or later. Upgrade to the chart and the image of 1.3.0 first, wait until all pods have restarted with that image, and then repeat this command." $.Release.Name .) -}}
 {{- end -}}
+{{- $config := .Values.cluster.config | default dict -}}
+{{- range $directive, $value := dict "port" "port" "http-port" "probes.port" "cluster-node-timeout" "cluster.nodeTimeoutMs" "appendonly" "persistence.appendonly" "maxmemory" "resources.limits.memory or memory.maxmemoryPercent" -}}
+{{- if hasKey $config $directive -}}
+{{- fail (printf "The chart sets %s itself: remove cluster.config.%s, and set %s instead." $directive $directive $value) -}}
+{{- end -}}
+{{- end -}}
+{{- range $directive, $_ := pick $config "bind" "dir" "cluster-enabled" "cluster-config-file" "cluster-announce-hostname" "cluster-announce-ip" "cluster-preferred-endpoint-type" -}}
+{{- fail (printf "The chart sets %s itself: remove cluster.config.%s." $directive $directive) -}}
+{{- end -}}
 {{- $fullname := include "dunlin.fullname" . -}}
 {{- if gt (len $fullname) 40 -}}
 {{- fail (printf "The name %q is longer than 40 characters, which leaves no room for the pods' numbers: set fullnameOverride." $fullname) -}}

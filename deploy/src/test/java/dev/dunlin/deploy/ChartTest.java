@@ -589,8 +589,6 @@ class ChartTest {
                 "cluster.replicas=0",
                 "cluster.replicas=6",
                 "cluster.shard=3",
-                "cluster.config.port=1",
-                "cluster.config.maxmemory=1gb",
                 "port=80",
                 "port=60000",
                 "image.digest=sha1:12",
@@ -601,7 +599,6 @@ class ChartTest {
                 "pdb.unhealthyPodEvictionPolicy=Never",
                 "updateStrategy=Recreate",
                 "controlPlane.kubernetes=maybe",
-                "cluster.config.http-port=1",
                 "fullnameOverride=Orders",
                 "persistance.enabled=true"
             })
@@ -611,6 +608,19 @@ class ChartTest {
 
         assertThatThrownBy(() -> Chart.helm(DEFAULT).set(parts[0], value).call())
                 .hasMessageContaining("values don't meet the specifications of the schema");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "port, set port instead",
+        "http-port, set probes.port instead",
+        "maxmemory, set resources.limits.memory",
+        "bind, remove cluster.config.bind"
+    })
+    void givenADirectiveThatTheChartSets_whenRendered_thenTheErrorNamesItsValue(
+            String directive, String advice) {
+        assertThatThrownBy(() -> Chart.helm(DEFAULT).set("cluster.config." + directive, 1).call())
+                .hasMessageContaining(advice);
     }
 
     @Test
