@@ -136,6 +136,10 @@ class UndoTest {
         assertThat(shop.clusterctl(0, printed("--key {h}1 --command del"), "--dry-run"))
                 .contains("leave out, such as \"{h}count\"");
 
+        undo("--key {h}* --command decr", "--exclude", "{h}count");
+        assertThat(shop.run("HGETALL {h}1").lines()).containsExactly("name", "ann");
+        assertThat(shop.run("GET {h}count")).as("the excluded key").isNotEqualTo("7");
+
         undo("--key {h}* --command decr");
 
         assertThat(shop.run("HGETALL {h}1").lines()).containsExactly("name", "ann");

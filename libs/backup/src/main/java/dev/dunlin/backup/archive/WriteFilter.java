@@ -25,11 +25,14 @@ public record WriteFilter(@Nullable KeyFilter keys, Set<String> commands) {
                         .collect(Collectors.toUnmodifiableSet());
     }
 
+    /// Exclusions do not count here. They spare their own keys, and must not spare the rest of a transaction.
     boolean matches(Write write) {
         return (commands.isEmpty() || commands.contains(CommandText.name(write.words())))
                 && (keys == null
                         || (write instanceof Write.OnSlots whole && whole.clears())
-                        || !keysOf(write).isEmpty());
+                        || (write instanceof Write.OnKeys
+                                && KeysOfWrite.of(write.words()).stream()
+                                        .anyMatch(keys::includes)));
     }
 
     /// {@return whether any write of a transaction or a script matches} All its writes are then undone.
