@@ -115,6 +115,21 @@ class RetentionTest {
     }
 
     @Test
+    void givenBackupsWithoutRetention_whenTheNewestFollowsASharpDrop_thenItMustBeAccepted()
+            throws IOException {
+        shop.call("EVAL", "for i = 1, 500 do redis.call('INCR', i) end", 0);
+        String good = Path.of(backup().at("/status/address").asText()).getFileName().toString();
+        shop.run("FLUSHALL", "SET heartbeat 1");
+        backup();
+        backup();
+        Object[] restore = {"restore", place, "--only-missing"};
+
+        assertThat(shop.clusterctl(4, (Object) restore))
+                .contains(good + " is held from before a drop");
+        shop.clusterctl(0, restore, "--accept", "held-backup");
+    }
+
+    @Test
     void givenAHeldBackup_whenSlotsAreRecoveredFromTheNewest_thenItMustBeAccepted()
             throws IOException {
         String good = backUpAndKeepOne();

@@ -6,9 +6,9 @@ import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.base.retention.Hold;
-import dev.dunlin.base.retention.HoldLedger;
 import dev.dunlin.base.text.Escapes;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +32,16 @@ public record HeldBackups(Store store, Progress progress) {
         }
     }
 
+    private List<Hold> holds(Catalog catalog, StoredBackup chosen) throws IOException {
+        var pruner = new Pruner(store, progress);
+        var holds = new ArrayList<Hold>();
+        pruner.ledgers(catalog.states()).forEach(ledger -> holds.addAll(ledger.holds()));
+        if (!chosen.hasLedger()) {
+            holds.addAll(pruner.unrecordedHolds(chosen));
+        }
+        return holds;
+    }
+
     private Optional<Guess> passedOver(StoredBackup chosen) throws IOException {
         if (StoredBackup.at(store, "").exists()) {
             return Optional.empty();
@@ -39,14 +49,12 @@ public record HeldBackups(Store store, Progress progress) {
         var catalog = new Catalog(store);
         // Names sort by time.
         var causes = new TreeMap<String, String>();
-        for (HoldLedger ledger : new Pruner(store, progress).ledgers(catalog.states())) {
-            for (Hold hold : ledger.holds()) {
-                if (Catalog.timeOf(hold.backup() + "/").isPresent()
-                        && hold.backup().compareTo(chosen.name()) < 0) {
-                    StoredBackup held = catalog.named(hold.backup());
-                    if (held.exists() && held.cluster().mismatch(chosen.cluster()).isEmpty()) {
-                        causes.putIfAbsent(held.address(), hold.text());
-                    }
+        for (Hold hold : holds(catalog, chosen)) {
+            if (Catalog.timeOf(hold.backup() + "/").isPresent()
+                    && hold.backup().compareTo(chosen.name()) < 0) {
+                StoredBackup held = catalog.named(hold.backup());
+                if (held.exists() && held.cluster().mismatch(chosen.cluster()).isEmpty()) {
+                    causes.putIfAbsent(held.address(), hold.text());
                 }
             }
         }

@@ -9,6 +9,7 @@ import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.retention.ClusterReport;
+import dev.dunlin.base.retention.Hold;
 import dev.dunlin.base.retention.HoldLedger;
 import dev.dunlin.base.retention.ListedBackup;
 import dev.dunlin.base.retention.Retention;
@@ -70,6 +71,32 @@ public final class Pruner {
     public List<HoldLedger> ledgers(Map<StoredBackup, StoredBackup.State> states)
             throws IOException {
         return carriers(states).stream().flatMap(each -> each.ledger().stream()).toList();
+    }
+
+    /// {@return the holds that a run with the default hold time would have recorded with a backup that was made without retention}
+    ///
+    /// Only sharp drops can be found afterwards. One that is older than the hold time no longer counts.
+    List<Hold> unrecordedHolds(StoredBackup made) throws IOException {
+        Retention retention = Retention.newest(1);
+        ListedBackup last = made.listed(made.state(), progress);
+        long fromMs = last.timeMs() - retention.hold().toMillis();
+        List<ListedBackup> earlier =
+                listed(catalog.folders()).stream()
+                        .filter(each -> each.timeMs() < last.timeMs())
+                        .toList();
+        long baselineMs =
+                earlier.stream()
+                        .mapToLong(ListedBackup::timeMs)
+                        .filter(ms -> ms < fromMs)
+                        .max()
+                        .orElse(fromMs);
+        return RetentionRules.plan(
+                        retention,
+                        earlier.stream().filter(each -> each.timeMs() >= baselineMs).toList(),
+                        last,
+                        new ClusterReport(List.of(), last.clockAheadMs()))
+                .ledger()
+                .holds();
     }
 
     /// Ends the holds of a backup, so that the next run treats it like any other.
