@@ -144,7 +144,8 @@ class RedundancyTest {
                     };
             harness.complete(plan);
 
-            assertThat(plan.warnings()).anyMatch(text -> text.startsWith("min-copies returns"));
+            assertThat(plan.warnings()).as("a warning would make add-node ask").isEmpty();
+            assertThat(plan.steps()).anyMatch(step -> step.text().endsWith("min-copies 2"));
             assertThat(copies()).containsOnly(2);
             harness.complete(changes.removeNode(replicaOf(7003)));
             assertThat(copies()).containsOnly(1);

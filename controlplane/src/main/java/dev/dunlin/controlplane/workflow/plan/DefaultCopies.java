@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
-import static dev.dunlin.base.advice.Advice.clusterctl;
-
-import dev.dunlin.base.advice.Advice;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.config.Declaration;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
@@ -116,12 +113,9 @@ public record DefaultCopies(ClusterSnapshot snapshot, boolean applies) {
         if (waits.isEmpty()) {
             return plan;
         }
-        return plan.withSteps(Stream.of(plan.steps(), waits, raises).flatMap(List::stream).toList())
-                .withWarnings(
-                        List.of(
-                                Advice.of(
-                                        "min-copies returns from 1 to its default of 2, so a primary without a replica in sync will refuse writes; to keep 1, choose it: ",
-                                        clusterctl("durability lossless --min-copies 1"))));
+        // The steps say so. A warning would make `add-node` ask, although nothing is at risk.
+        return plan.withSteps(
+                Stream.of(plan.steps(), waits, raises).flatMap(List::stream).toList());
     }
 
     /// {@return the shard's `min-copies` after the plan; 0 if it is async or stopped}
