@@ -350,12 +350,12 @@ class ClientControlTest {
 
             assertThat(client.call("CLIENT", "INFO"))
                     .contains(" name=me ", " flags=eT ", " cmd=client|info user=default redir=-1")
-                    .contains(" resp=2 lib-name=tool(v1) lib-ver=1.2.3 ");
+                    .contains(" resp=2 lib-name=tool(v1) lib-ver=1.2.3\n");
 
             assertThat(client.call("RESET")).isEqualTo("+RESET");
             assertThat(client.call("CLIENT", "INFO"))
                     .contains(" name= ", " flags=N ")
-                    .contains(" resp=2 lib-name=tool(v1) lib-ver=1.2.3 ");
+                    .contains(" resp=2 lib-name=tool(v1) lib-ver=1.2.3\n");
         }
     }
 }
