@@ -88,6 +88,7 @@ class ConfigurationWorkflowTest {
 
             assertThat(harness.changes.rebalance(Map.of(), 0, false).warnings())
                     .containsExactly(
+                            "4096 slots will have 1 copy instead of 2, in the shard of 127.0.0.1:7007: no replica can take over if the primary fails",
                             "clients may get errors from 127.0.0.1:7007, which lacks: user app; function library billing");
         }
     }
