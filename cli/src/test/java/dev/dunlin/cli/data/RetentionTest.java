@@ -124,8 +124,7 @@ class RetentionTest {
         backup();
         Object[] restore = {"restore", place, "--only-missing"};
 
-        assertThat(shop.clusterctl(4, (Object) restore))
-                .contains(good + " is held from before a drop");
+        assertThat(shop.clusterctl(4, (Object) restore)).contains(good + " is from before a drop");
         shop.clusterctl(0, restore, "--accept", "held-backup");
     }
 

@@ -8,12 +8,12 @@ import dev.dunlin.backup.store.Store;
 import dev.dunlin.base.retention.Hold;
 import dev.dunlin.base.text.Escapes;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Keeps a restore from taking the newest backup unasked, while an older one is held because it has data that the newest may lack.
 ///
@@ -32,16 +32,6 @@ public record HeldBackups(Store store, Progress progress) {
         }
     }
 
-    private List<Hold> holds(Catalog catalog, StoredBackup chosen) throws IOException {
-        var pruner = new Pruner(store, progress);
-        var holds = new ArrayList<Hold>();
-        pruner.ledgers(catalog.states()).forEach(ledger -> holds.addAll(ledger.holds()));
-        if (!chosen.hasLedger()) {
-            holds.addAll(pruner.unrecordedHolds(chosen));
-        }
-        return holds;
-    }
-
     private Optional<Guess> passedOver(StoredBackup chosen) throws IOException {
         if (StoredBackup.at(store, "").exists()) {
             return Optional.empty();
@@ -49,12 +39,22 @@ public record HeldBackups(Store store, Progress progress) {
         var catalog = new Catalog(store);
         // Names sort by time.
         var causes = new TreeMap<String, String>();
-        for (Hold hold : holds(catalog, chosen)) {
+        var pruner = new Pruner(store, progress);
+        List<Hold> recorded =
+                pruner.ledgers(catalog.states()).stream()
+                        .flatMap(ledger -> ledger.holds().stream())
+                        .toList();
+        List<Hold> unrecorded = chosen.hasLedger() ? List.of() : pruner.unrecordedHolds(chosen);
+        for (Hold hold : Stream.concat(recorded.stream(), unrecorded.stream()).toList()) {
             if (Catalog.timeOf(hold.backup() + "/").isPresent()
                     && hold.backup().compareTo(chosen.name()) < 0) {
                 StoredBackup held = catalog.named(hold.backup());
                 if (held.exists() && held.cluster().mismatch(chosen.cluster()).isEmpty()) {
-                    causes.putIfAbsent(held.address(), hold.text());
+                    // Only a recorded hold can be listed and released.
+                    causes.putIfAbsent(
+                            held.address(),
+                            (recorded.contains(hold) ? "is held from before " : "is from before ")
+                                    + hold.text());
                 }
             }
         }
@@ -72,13 +72,15 @@ public record HeldBackups(Store store, Progress progress) {
                                         .limit(NAMED_MAX)
                                         .map(address ->
                                                 address
-                                                        + " is held from before "
+                                                        + " "
                                                         + Escapes.hex(
                                                                 causes.getOrDefault(address, ""),
                                                                 Character::isISOControl))
                                         .collect(Collectors.joining(", and "))
                                 + (causes.size() > NAMED_MAX
-                                        ? ", and " + (causes.size() - NAMED_MAX) + " more are held"
+                                        ? ", and "
+                                                + (causes.size() - NAMED_MAX)
+                                                + " more are like that"
                                         : ""),
                         OmissionKind.HELD_BACKUP.remedy() + ", such as " + causes.lastKey()));
     }
