@@ -147,6 +147,16 @@ public final class UserSources {
         users.replace(declared);
     }
 
+    /// Throws if the node has an ACL file, and that could not hold a user with this name and these rules.
+    public void checkSavable(String name, List<String> rules) throws RuleException {
+        if (hasFile()) {
+            if (name.isEmpty()) {
+                throw new RuleException("Usernames can't be empty");
+            }
+            RuleText.requireSavable(rules);
+        }
+    }
+
     /// Throws unless a user of the stored configuration may have this name and these rules.
     ///
     /// @return the rules as ACL LIST would show them

@@ -109,10 +109,6 @@ public final class Users {
     /// Applies all rules or none, to a new user if there is none of that name.
     public void set(String name, List<String> rules) throws RuleException {
         User old = byName.get(name);
-        if (old == null && name.isEmpty()) {
-            throw new RuleException("Usernames can't be empty");
-        }
-        RuleText.requireSavable(rules);
         Rights rights =
                 old == null
                         ? declare(name, rules)

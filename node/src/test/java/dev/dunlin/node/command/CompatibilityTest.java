@@ -175,7 +175,7 @@ class CompatibilityTest {
                             "`CANCEL` is Valkey's; it has the same reply for a running and a scheduled save; no child process is forked, and the log lines about saves and damaged files are Dunlin's own"),
                     Map.entry(
                             "acl|setuser",
-                            "an empty name, and a rule in a selector that ends with `)`, are refused, because an ACL file cannot hold them; write `[)]` instead"),
+                            "with `aclfile`, an empty name and a rule in a selector that ends with `)` are refused, because the file cannot hold them; write `[)]` instead"),
                     Map.entry(
                             "config|rewrite",
                             "a directive that an included file would override moves to the end of the file; in Redis, the change is lost at the next start"),

@@ -108,8 +108,10 @@ public final class AclCommands {
 
     private static void setUser(CommandContext ctx, Args args, ReplyWriter reply) {
         List<String> words = words(args);
+        List<String> rules = words.subList(1, words.size());
         try {
-            ctx.access().users().set(words.getFirst(), words.subList(1, words.size()));
+            ctx.access().sources().checkSavable(words.getFirst(), rules);
+            ctx.access().users().set(words.getFirst(), rules);
         } catch (RuleException e) {
             throw new CommandException(RespError.ofBytes("ERR " + e.reply()));
         }
