@@ -224,7 +224,8 @@ public final class StandbyBenchmark {
         byte[] bytes = new byte[VALUE_BYTES * 3 / 4];
         for (int shard = 0; shard < primaries.size(); shard++) {
             try (NodeProbe probe = source.probe(primaries.get(shard), WAIT_MAX)) {
-                probe.invoke("CONFIG", "SET", "change-feed-backlog-size", "0", "repl-spill-limit", "0");
+                probe.invoke(
+                        "CONFIG", "SET", "change-feed-backlog-size", "0", "repl-spill-limit", "0");
                 List<String> names = SteadyWrites.keysOf(source, shard, "large", keys);
                 for (int first = 0; first < keys; first += 100) {
                     SteadyWrites.send(
