@@ -271,7 +271,7 @@ export async function openTab(tab, filesUrl, scenes = SCENES) {
   const api = replies();
   const server = await serve(api, filesUrl);
   let visits = 0;
-  /** Another query makes the browser load the console anew. @param {string} page */
+  /** Another query makes the browser reload the console. @param {string} page */
   const open = (page) => tab.page.goto(`${server.url}/?${++visits}#/${page}`);
   try {
     for (const scene of scenes) {

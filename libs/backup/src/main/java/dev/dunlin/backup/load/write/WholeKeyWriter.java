@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Changes a key in one atomic step, so that it has its old value or the whole new one with its TTL, whenever the writer stops (ADR 58).
 ///
 /// That step is one command or one transaction. A value that is too large for a transaction first grows under a temporary name, in
-/// transactions that each renew its TTL. A piece would create that key anew after an eviction or an expiry, so each of them also reports
+/// transactions that each renew its TTL. A piece would recreate that key after an eviction or an expiry, so each of them also reports
 /// whether the key was still there. It is renamed only after all of them have answered.
 ///
 /// Thread: that of its input.
