@@ -15,6 +15,7 @@ import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.base.CliException;
 import dev.dunlin.cli.base.ExitCode;
 import dev.dunlin.cli.command.options.NodeOptions;
+import dev.dunlin.cli.command.options.ReplayOptions;
 import dev.dunlin.cli.command.options.SourceOptions;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.command.transfer.DataOptions;
@@ -47,7 +48,10 @@ import picocli.CommandLine.Parameters;
         description = "Import data from Redis or Valkey: from files or a running server.",
         footer = {
             "",
-            "$TMPDIR needs room for the snapshots of --from. The source's user needs:",
+            "A temporary node replays an append-only file, and the target gets the result.",
+            "$TMPDIR needs room for that, or for the snapshots of --from.",
+            "",
+            "The source's user needs:",
             "  +ping +info +cluster|nodes +cluster|info +replconf +psync",
             "With --scan, it needs these instead:",
             "  ~* +ping +info +scan +dump +pttl +pexpiretime +select +function|dump",
@@ -94,6 +98,7 @@ final class ImportCommand implements Callable<Integer> {
     @Nullable Path configuration;
 
     @Mixin NodeOptions node = new NodeOptions();
+    @Mixin ReplayOptions replay = new ReplayOptions();
     @Mixin SourceOptions source = new SourceOptions();
 
     @Mixin FilterOptions filter = new FilterOptions();
@@ -113,6 +118,7 @@ final class ImportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        replay.requireValid();
         if (source.scan && source.address == null) {
             throw CliException.usage(
                     "only a running server can be scanned",
@@ -225,7 +231,7 @@ final class ImportCommand implements Callable<Integer> {
                         filter.filter(),
                         ChosenSlots.ALL,
                         false,
-                        node.staging(session.environment(), null, run),
+                        node.staging(session.environment(), replay.memoryMb, run),
                         run);
         if (releaseTimes) {
             load.releaseTimes();

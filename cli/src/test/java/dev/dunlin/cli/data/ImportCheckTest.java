@@ -149,16 +149,24 @@ class ImportCheckTest {
     }
 
     @Test
-    void givenTransactions_whenImported_thenTheTargetRunsEachAsOneOrTheSplitIsNamed()
+    void givenTransactions_whenFollowed_thenTheTargetRunsEachAsOneOrTheSplitIsNamed()
             throws Exception {
         TestServers single =
                 open.add(
                         TestServers.ofRedis(
                                 temp, 1, "--appendonly", "yes", "--appendfsync", "always"));
         TestServers sharded = open.add(TestServers.ofRedis(temp, 2));
-        Path log = log("MULTI", "SET a 1", "SELECT 0", "INCR {a}n", "SET b 1", "EXEC", "SET c 1");
+        TestServers source =
+                open.add(TestServers.ofRedis(temp, 1, "--repl-diskless-sync-delay", "0"));
+        Object[] follow = {"import", "--from", source.address(), "--follow"};
+        Background intoSingle = open.add(single.start(follow)).awaitOutput("in sync");
+        Background intoSharded = open.add(sharded.start(follow)).awaitOutput("in sync");
 
-        assertThat(single.clusterctl(0, "import", log)).doesNotContain("warning");
+        source.run("MULTI", "SET a 1", "INCR {a}n", "SET b 1", "EXEC", "SET c 1");
+
+        intoSingle.await("it has arrived", () -> single.run("GET c").equals("1"));
+        intoSharded.await("it has arrived", () -> sharded.run("GET c").equals("1"));
+        assertThat(intoSingle.stop()).doesNotContain("warning");
         assertThat(
                         Files.readString(
                                         single.directory(0)
@@ -166,8 +174,7 @@ class ImportCheckTest {
                                 .replaceAll("[*$]\\d+\r\n", "")
                                 .replace("\r\n", " "))
                 .contains("MULTI ", "SET a 1 INCR {a}n SET b 1 EXEC SET c 1");
-        assertThat(sharded.clusterctl(0, "import", log))
-                .contains("atomicity of writes to several slots");
+        assertThat(intoSharded.stop()).contains("atomicity of writes to several slots");
         assertThat(String.join("", sharded.each("INFO", "commandstats")))
                 .containsOnlyOnce("cmdstat_exec:calls=1,");
         assertThat(
@@ -177,6 +184,6 @@ class ImportCheckTest {
                                 log("MULTI", "SET a 1", "LPUSH a 1", "EXEC"),
                                 "--flush",
                                 "--yes"))
-                .contains("WRONGTYPE");
+                .contains("WRONGTYPE", "nothing was changed");
     }
 }

@@ -24,6 +24,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -148,7 +149,6 @@ class ImportTest {
         assertThat(target.contents()).containsOnlyKeys("a");
     }
 
-    /// The first log ends the check while the others are being read, and all are read again afterwards.
     @Test
     void givenAShortLogBesideLongOnes_whenImportedWithAnExclusion_thenAllAreReplayed()
             throws IOException {
@@ -228,8 +228,7 @@ class ImportTest {
     }
 
     @Test
-    void givenAnAppendOnlyFolder_whenImported_thenItsCommandsAreSpreadOverTheShards()
-            throws Exception {
+    void givenAnAppendOnlyFolder_whenImported_thenItsKeysAreSpreadOverTheShards() throws Exception {
         TestServers source = redis("--appendonly", "yes", "--appendfsync", "no");
         source.fill();
         source.run(
@@ -239,7 +238,7 @@ class ImportTest {
                 "RENAME text {text}2");
 
         assertThat(target.clusterctl(0, "import", source.directory(0).resolve("appendonlydir")))
-                .containsPattern("Wrote \\d+ commands from");
+                .contains("replayed in a temporary node");
 
         assertThat(target.contents()).isEqualTo(source.contents());
         assertThat(target.each("FCALL", "seven", 0)).containsOnly("7");
@@ -250,7 +249,7 @@ class ImportTest {
             throws IOException {
         Path file = log("SET a 1", "STOREDCONFIG APPLY text", "SET b 2");
 
-        assertThat(target.clusterctl(0, "import", file)).contains("Wrote 2 commands from");
+        assertThat(target.clusterctl(0, "import", file)).contains("Wrote 2 keys from");
     }
 
     @Test
@@ -379,12 +378,10 @@ class ImportTest {
 
     @ParameterizedTest
     @CsvSource({
-        "RENAME a b, different slots",
         "SELECT 5, cluster-databases 6",
         "MOVE a 7, cluster-databases 8",
         "COPY a a DB 4 REPLACE, cluster-databases 5",
-        "TS.ADD j 1 1, --skip-modules",
-        "FLUSHALL, did not come from this source"
+        "TS.ADD j 1 1, --skip-modules"
     })
     void givenACommandThatCannotBeReplayed_whenImported_thenNothingIsWritten(
             String command, String why) throws IOException {
@@ -397,6 +394,51 @@ class ImportTest {
                                 "--yes"))
                 .contains(why);
         assertThat(target.contents()).isEmpty();
+    }
+
+    @Test
+    void givenALogThatConnectsSlots_whenImported_thenTheTargetGetsOnlyItsResult()
+            throws IOException {
+        Path log = log("SET gone 1", "FLUSHALL", "RPUSH a 1", "RPUSH a 2", "RENAME a b", "INCR c");
+        target.each("CONFIG", "RESETSTAT");
+
+        target.clusterctl(0, "import", log);
+
+        assertThat(target.contents()).containsOnlyKeys("b", "c");
+        assertThat(target.run("LRANGE b 0 -1").lines()).containsExactly("1", "2");
+        assertThat(String.join("", target.each("INFO", "commandstats")))
+                .doesNotContain("changefeed|apply", "cmdstat_incr", "cmdstat_flushall");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "FLUSHALL, did not come from this source",
+        "CLUSTER FLUSHSLOT 15495, both write to slot"
+    })
+    void givenALogThatWouldDeleteKeysOfAnother_whenImported_thenItIsRefused(
+            String command, String why) throws IOException {
+        Path other = Files.move(log("SET a 1"), temp.resolve("other.aof"));
+
+        assertThat(target.clusterctl(4, "import", other, log("SET b 1", command))).contains(why);
+    }
+
+    @Test
+    void givenALogAboveTheMemoryForItsReplay_whenImported_thenItIsTakenInPartsOrRefusedBeforehand()
+            throws IOException {
+        List<String> commands = new ArrayList<>();
+        for (int i = 0; i < 600; i++) {
+            commands.add("SETRANGE {%d}key 20000 x".formatted(i));
+        }
+        Object[] command = {"import", "--replay-memory", 8, "--flush", "--yes"};
+
+        target.clusterctl(0, command, log(commands.toArray(String[]::new)));
+        Map<String, String> imported = target.contents();
+        assertThat(imported).hasSize(600);
+
+        commands.replaceAll(each -> each.replace("{", "{one}{"));
+        assertThat(target.clusterctl(4, command, log(commands.toArray(String[]::new))))
+                .contains("does not fit", "--replay-memory", "nothing was changed");
+        assertThat(target.contents()).isEqualTo(imported);
     }
 
     @ParameterizedTest
@@ -447,7 +489,7 @@ class ImportTest {
         Path log = log("SET a 1", "SELECT 5", "SET b 1", "TS.ADD j 1 1");
 
         assertThat(target.clusterctl(0, "import", log, "--database", 5, "--skip-modules"))
-                .contains("2 left out");
+                .contains("1 left out", "commands that begin with");
         assertThat(target.contents()).containsOnlyKeys("b");
     }
 
@@ -512,7 +554,11 @@ class ImportTest {
                         small.clusterctl(
                                 policy.equals("noeviction") ? 1 : 5,
                                 "import",
-                                log("SETRANGE a 4000000 x", "SET b 1")))
+                                log(
+                                        IntStream.range(0, 40)
+                                                .mapToObj("SETRANGE %d 200000 x"::formatted)
+                                                .toArray(String[]::new)),
+                                "--skip-memory-check"))
                 .contains("a part of the data", "raise maxmemory");
     }
 

@@ -86,8 +86,7 @@ class RequestLimitTest {
     }
 
     @Test
-    void givenALogAboveTheLimit_whenLoaded_thenAnImportRefusesItAndARestoreStagesIt()
-            throws Exception {
+    void givenALogAboveTheLimit_whenLoaded_thenAnImportAndARestoreStageIt() throws Exception {
         TestServers source = open.add(TestServers.ofOneShard(temp, "--appendonly", "yes"));
         TestServers target = open.add(TestServers.ofOneShard(temp, LIMIT, "2mb"));
         target.run("SET precious 1");
@@ -101,16 +100,10 @@ class RequestLimitTest {
                 "jobs");
         source.run("WAITAOF 1 0 0");
 
-        assertThat(
-                        target.clusterctl(
-                                4,
-                                "import",
-                                source.directory(0).resolve("appendonlydir"),
-                                "--flush",
-                                "--yes"))
-                .contains("RPUSH \"jobs\"", "2097152 bytes at once");
+        target.clusterctl(
+                0, "import", source.directory(0).resolve("appendonlydir"), "--flush", "--yes");
 
-        assertThat(target.run("KEYS *")).isEqualTo("precious");
+        assertThat(target.contents()).isEqualTo(source.contents());
 
         source.call("SET", "long", "x".repeat(2_500_000));
         archive.stop();
@@ -129,17 +122,28 @@ class RequestLimitTest {
 
     /// The limit of a transaction counts only its arguments, which take a sixth of its length as one request.
     @Test
-    void givenATransactionAboveOneRequest_whenTheTargetCanQueueIt_thenItIsImportedWhole()
-            throws Exception {
-        TestServers source = open.add(TestServers.ofOneShard(temp, "--appendonly", "yes"));
+    void givenATransactionAboveOneRequest_whenFollowed_thenItIsWholeOrRefused() throws Exception {
+        TestServers source = open.add(TestServers.ofOneShard(temp));
         TestServers target = open.add(TestServers.ofOneShard(temp, LIMIT, "1mb"));
+        Background importer =
+                open.add(target.start("import", "--from", source.address(), "--follow"))
+                        .awaitOutput("in sync");
+
         source.call("EVAL", "for i = 1, 15000 do redis.call('RPUSH', KEYS[1], i) end", 1, "jobs");
-        source.run("WAITAOF 1 0 0");
 
-        target.clusterctl(0, "import", source.directory(0).resolve("appendonlydir"), "--yes");
-
-        assertThat(target.contents()).isEqualTo(source.contents());
+        importer.await("it has arrived", () -> target.run("EXISTS jobs").equals("1"));
+        Map<String, String> whole = source.contents();
+        assertThat(target.contents()).isEqualTo(whole);
         assertThat(target.run("INFO commandstats")).contains("cmdstat_exec:calls=1,");
+
+        source.call(
+                "EVAL",
+                "for i = 1, 3 do redis.call('RPUSH', KEYS[1], string.rep('x', 9e5)) end",
+                1,
+                "jobs");
+
+        assertThat(importer.ending(4)).contains("RPUSH \"jobs\"", "1048576 bytes at once");
+        assertThat(target.contents()).isEqualTo(whole);
     }
 
     @Test

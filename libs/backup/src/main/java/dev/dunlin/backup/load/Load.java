@@ -179,17 +179,11 @@ public final class Load {
             recorder.start(data.approval().source(), trial.target(), data.changes());
             return recorder.counting(trial.tally());
         }
-        try (var expiry = new ExpiryHold()) {
-            Pass pass =
-                    trial.tally().commands().sum() > 0
-                            ? prepareForLog(approved(data), expiry)
-                            : prepare(approved(data));
-            write(pass, data);
-            expiry.requireUnbroken();
-            confirm(pass);
-            releaseTimes(pass);
-            return pass.tally();
-        }
+        Pass pass = prepare(approved(data));
+        write(pass, data);
+        confirm(pass);
+        state = State.COMPLETE;
+        return pass.tally();
     }
 
     /// Restores a backup, so that clients see only the result (ADR 58). {@return what was written, or would be in a dry run}
@@ -386,7 +380,7 @@ public final class Load {
         return progress.begin(name, inputs.stream().mapToLong(Input::bytes).sum());
     }
 
-    /// Reads all inputs to their end without writing.
+    /// Reads all inputs to their end without writing. If one has a log, the data is the result of that in a temporary node.
     public Checked check(Target target, List<? extends Input> inputs, Approval approval)
             throws IOException {
         RestoreHold.requireNone(target, SlotSet.EMPTY);
@@ -455,8 +449,12 @@ public final class Load {
                         INPUTS_AT_ONCE,
                         input -> {
                             var dryRun = new DryRunOutput(trial, sample);
+                            var replay = new Replay(trial, input, dryRun);
+                            if (purpose == Purpose.COPY) {
+                                replay.log().onlyCountWrites();
+                            }
                             try {
-                                input.read(new Replay(trial, input, dryRun), phase);
+                                input.read(replay, phase);
                             } catch (NeedsStaging e) {
                                 needsStaging.compareAndSet(null, e);
                                 return dryRun;
@@ -473,25 +471,18 @@ public final class Load {
         if (need != null) {
             throw need;
         }
-        requireChosenKeys(
-                trial.tally(), dryRuns.stream().anyMatch(dryRun -> !dryRun.slots().isEmpty()));
+        if (purpose == Purpose.COPY && trial.tally().commands().sum() > 0) {
+            noteLibraryConflicts(inputs, dryRuns);
+            throw new NeedsStaging("the target must get only whole keys");
+        }
+        requireChosenKeys(trial.tally());
         target.requireDatabases(
                 dryRuns.stream().flatMap(dryRun -> dryRun.databases().stream()).toList());
         trial.tally().omissions().all().forEach(omission -> warnOfOmission(omission.text()));
         losses.all().forEach(loss -> warnOfOmission(loss.text()));
         InputOverlap.requireNone(inputs, dryRuns.stream().map(DryRunOutput::slots).toList());
-        boolean hasLog = purpose == Purpose.COPY && trial.tally().commands().sum() > 0;
-        if (hasLog && options.merges()) {
-            throw new NeedsStaging("its commands would mix with the values that the target has");
-        }
-        LoadedLibraries.conflicts(
-                        inputs.stream().map(Input::name).toList(),
-                        dryRuns.stream().map(DryRunOutput::libraries).toList(),
-                        trial.tally().losses())
-                .forEach(progress::note);
-        var memory =
-                new MemoryCheck(
-                        trial, hasLog ? Purpose.COPY_WITH_WRITES : purpose, staging, progress);
+        noteLibraryConflicts(inputs, dryRuns);
+        var memory = new MemoryCheck(trial, purpose, staging, progress);
         memory.run(all, dryRuns);
         overfills = memory.overfills();
         KeyChanges changes =
@@ -501,6 +492,14 @@ public final class Load {
                                 laterWrites == null ? KeyCount.NONE : laterWrites.found());
         approval.show(changes);
         return new Checked(inputs, log, trial, changes, approval);
+    }
+
+    private void noteLibraryConflicts(List<? extends Input> inputs, List<DryRunOutput> dryRuns) {
+        LoadedLibraries.conflicts(
+                        inputs.stream().map(Input::name).toList(),
+                        dryRuns.stream().map(DryRunOutput::libraries).toList(),
+                        losses)
+                .forEach(progress::note);
     }
 
     /// Throws if [#restore] would refuse a pattern or the database. It is for a command that changes something else first.
@@ -519,16 +518,15 @@ public final class Load {
         for (Input input : inputs) {
             input.read(new Replay(pass, input, new NoOutput()), phase);
         }
-        requireChosenKeys(pass.tally(), false);
+        requireChosenKeys(pass.tally());
     }
 
-    /// @param hasWrites whether a log writes to the chosen database
-    private void requireChosenKeys(LoadCounts read, boolean hasWrites) throws BackupException {
+    private void requireChosenKeys(LoadCounts read) throws BackupException {
         if (hasChosenKeys) {
             return;
         }
         Optional<Guess> guess =
-                options.database() != null && read.entries().sum() == 0 && !hasWrites
+                options.database() != null && read.entries().sum() == 0
                         ? Optional.of(Guess.ofDatabase(options.database()))
                         : Objects.requireNonNullElse(options.keys(), KeyFilter.ALL).unmatched();
         if (guess.isPresent()) {

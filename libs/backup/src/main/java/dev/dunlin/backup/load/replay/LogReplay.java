@@ -5,7 +5,6 @@ import static dev.dunlin.base.advice.Advice.clusterctl;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.backup.load.model.LaterWrite;
-import dev.dunlin.backup.load.model.LoadOptions;
 import dev.dunlin.backup.load.model.OmissionKind;
 import dev.dunlin.backup.load.write.Output;
 import dev.dunlin.backup.load.write.TargetFlushes;
@@ -49,6 +48,7 @@ public final class LogReplay {
     private final LoggedTransaction transaction;
     private int database;
     private boolean ofValkey;
+    private boolean onlyCounts;
     private @Nullable EarlierValues earlier;
 
     // Of the present command. It does not count if all its keys are in slots that are not loaded.
@@ -75,6 +75,11 @@ public final class LogReplay {
     /// Says that Valkey has written the log.
     void ofValkey() {
         ofValkey = true;
+    }
+
+    /// Says that the output gets no writes of keys, because a temporary node will replay them. It still gets the functions.
+    public void onlyCountWrites() {
+        onlyCounts = true;
     }
 
     public void savingIn(@Nullable EarlierValues values) {
@@ -166,12 +171,9 @@ public final class LogReplay {
     }
 
     private void write(String name, List<byte[]> command) throws IOException {
-        // A command such as RENAME can give a chosen key the value of one that is left out.
-        if (pass.options().keys() != null) {
-            throw new NeedsStaging("only some keys are loaded");
-        }
-        if (pass.options().existing() == LoadOptions.Existing.KEEP) {
-            throw refused(command, "would change keys that must stay as they are");
+        LoggedCommand meaning = LoggedCommand.of(name, command);
+        if (onlyCounts && meaning != LoggedCommand.FUNCTION) {
+            return;
         }
         if (pass.options().database() != null && crossesDatabases(name, command)) {
             throw refused(command, "involves another database than that of --database");
@@ -179,7 +181,6 @@ public final class LogReplay {
         if (TargetFlushes.COMMANDS.contains(name) || SCRIPTS.contains(name)) {
             pass.tally().mayFlush().increment();
         }
-        LoggedCommand meaning = LoggedCommand.of(name, command);
         switch (meaning) {
             case SCRIPT -> {
                 if (CommandText.word(command, 1).equals("LOAD")) {

@@ -99,7 +99,7 @@ public final class MemoryMeter {
                     "it is not known whether the data fits, because a key of "
                             + input.name()
                             + " is too large for the temporary node that measures it",
-                    "use a machine with more memory, or raise --replay-memory of restore; --skip-memory-check loads the data unmeasured");
+                    "use a machine with more memory, or raise --replay-memory of restore or import; --skip-memory-check loads the data unmeasured");
         }
     }
 

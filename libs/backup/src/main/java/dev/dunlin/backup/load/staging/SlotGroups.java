@@ -32,6 +32,7 @@ final class SlotGroups implements Output {
     private final @Nullable KeyFilter keys;
     private final SlotSet.Builder matching = SlotSet.builder();
     private SlotSet.Builder written = SlotSet.builder();
+    private SlotSet.Builder cleared = SlotSet.builder();
     private final Map<Integer, DataSize> sizes = new HashMap<>();
 
     /// A forest, in which the slots of a group have the same root.
@@ -93,8 +94,15 @@ final class SlotGroups implements Output {
     }
 
     @Override
-    public void clear(SlotSet slots, int database) {
-        // It acts on each slot by itself.
+    public synchronized void clear(SlotSet slots, int database) {
+        cleared.addAll(slots);
+    }
+
+    /// {@return the slots whose keys were deleted since the last call}
+    synchronized SlotSet takeCleared() {
+        SlotSet slots = cleared.build();
+        cleared = SlotSet.builder();
+        return slots;
     }
 
     /// {@return the slots that were written to since the last call}

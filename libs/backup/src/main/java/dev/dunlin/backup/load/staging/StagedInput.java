@@ -237,7 +237,7 @@ public final class StagedInput implements Input, Closeable {
                         + " not fit into the "
                         + (memoryBytes >> 20)
                         + " MB of the temporary node",
-                "use a machine with more memory; restore and rehearse also have --replay-memory MB");
+                "use a machine with more memory, or raise --replay-memory MB of restore, import or rehearse; an RDB file or a backup needs no replay");
     }
 
     @Override

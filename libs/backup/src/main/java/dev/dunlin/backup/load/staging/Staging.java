@@ -90,13 +90,14 @@ public final class Staging {
                 progress.begin(
                         "finding the slots to replay", all.stream().mapToLong(Input::bytes).sum());
         List<SlotSet> written = new ArrayList<>();
+        List<SlotSet> changed = new ArrayList<>();
         for (Input input : all) {
             input.read(new Replay(pass, input, groups), phase);
             written.add(groups.takeWritten().intersect(slots));
+            changed.add(written.getLast().union(groups.takeCleared()));
         }
-        // A filter has ended the check of these inputs at their first logged command.
-        if (log.isEmpty() && options.keys() != null) {
-            InputOverlap.requireNone(inputs, written);
+        if (log.isEmpty()) {
+            InputOverlap.requireNone(inputs, changed);
         }
         List<SlotGroups.Group> needed = groups.neededFor(slots);
         boolean lacksSlots =
