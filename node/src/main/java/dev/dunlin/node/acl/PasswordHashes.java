@@ -51,6 +51,16 @@ final class PasswordHashes {
         passwords.forEach(password -> hashes.add(hash(password)));
     }
 
+    /// Leaves only the passwords that `other` accepts too.
+    void retain(PasswordHashes other) {
+        if (open) {
+            hashes.addAll(other.hashes);
+            open = other.open;
+        } else if (!other.open) {
+            hashes.retainAll(other.hashes);
+        }
+    }
+
     boolean isOpen() {
         return open;
     }

@@ -73,6 +73,26 @@ public final class Rights {
         return changed;
     }
 
+    /// {@return these rights, with only the logins that some rules allow too} Wrong rules are passed over, and no other rule changes anything.
+    Rights withLoginsOf(List<String> words, Catalog catalog) {
+        var allowed = new Rights(false);
+        for (String word : words) {
+            try {
+                if (word.equalsIgnoreCase("reset")) {
+                    allowed = new Rights(false);
+                } else if (!word.startsWith("(")) {
+                    allowed.apply(word, catalog, false);
+                }
+            } catch (RuleException _) {
+                // Loading the same rules has reported the mistake.
+            }
+        }
+        var narrowed = new Rights(this);
+        narrowed.enabled &= allowed.enabled;
+        narrowed.passwords.retain(allowed.passwords);
+        return narrowed;
+    }
+
     private void apply(String rule, Catalog catalog, boolean allChannels) throws RuleException {
         String lower = RuleText.lowerCase(rule);
         switch (lower) {

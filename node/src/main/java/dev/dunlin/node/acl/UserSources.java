@@ -86,6 +86,16 @@ public final class UserSources {
         replace(Declarations.ofFile(settings.get(AccessDirectives.ACL_FILE), text, users, STRICT));
     }
 
+    /// Same, for a file that has changed while the node runs. Its valid lines count even if this throws, so that a mistake keeps no removed user.
+    public void reload(String text) throws IOException {
+        try {
+            load(text);
+        } catch (IOException e) {
+            replace(Declarations.salvage(text, users, toDeclare()));
+            throw e;
+        }
+    }
+
     /// Reports what is wrong with each user that [#load()] would read, and changes nothing.
     ///
     /// @throws IOException when the ACL file cannot be read, or has a line that declares no user

@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Reads the files with passwords and users at the start, and again twice a second, so that they can be renewed without a restart. A file that
-/// has become unusable changes nothing, and the log says so once. The valid lines of `requirepass-file` count even then.
+/// has become unusable changes nothing, and the log says so once. The valid lines of `requirepass-file` and `aclfile` count even then.
 ///
 /// Thread: owned by the node's loop; after the start, files are read in the background.
 final class SecretFiles {
@@ -61,7 +61,7 @@ final class SecretFiles {
                                                         TextFiles.passwords(text))
                                                 .getFirst()))
                 .ifPresent(files::add);
-        open(AccessDirectives.ACL_FILE, users::load)
+        open(AccessDirectives.ACL_FILE, users::reload)
                 .filter(_ -> settings.get(AccessDirectives.ACL_FILE_AUTO_RELOAD))
                 .ifPresent(files::add);
         if (!users.hasFile()) {

@@ -29,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -270,6 +271,57 @@ class UserFilesTest {
             assertThat(accepts(node, "default", "old")).isFalse();
             assertThat(as(node.port(), "default", "renewed", "CONFIG", "REWRITE")).isEqualTo("+OK");
             assertThat(Files.readString(dir.resolve("redis.conf"))).doesNotContain("renewed");
+        }
+    }
+
+    @Test
+    void givenAnAclFileWithMistakes_whenItIsReloaded_thenRevokedAccessEndsAndNoneIsGranted()
+            throws Exception {
+        write(
+                "users.acl",
+                """
+                user default on >admin +@all
+                user gone on >old +ping
+                user ann on >old +ping
+                user typo on >old >kept +ping
+                user opened on >old +ping
+                user twice on >old +ping
+                """);
+        try (Node node = start("aclfile users.acl\naclfile-auto-reload yes");
+                var gone = new RawConnection(node.port())) {
+            gone.call("AUTH", "gone", "old");
+
+            write(
+                    "users.acl",
+                    """
+                    user ann on >renewed +ping
+                    user typo on >kept >added +ping +echo +@nonsense
+                    usr opened on nopass +ping
+                    user twice on >old +ping
+                    user twice off
+                    user new on >new +@nonsense
+                    userdefault on >admin +@all
+                    """);
+
+            assertThat(gone.isClosedByPeer()).isTrue();
+            assertThat(
+                            Stream.of(
+                                            "gone old",
+                                            "ann old",
+                                            "ann renewed",
+                                            "typo old",
+                                            "typo kept",
+                                            "typo added",
+                                            "opened old",
+                                            "opened any",
+                                            "twice old",
+                                            "new new",
+                                            "default admin",
+                                            "default any")
+                                    .filter(login ->
+                                            accepts(node, Words.of(login)[0], Words.of(login)[1])))
+                    .containsExactly("ann renewed", "typo kept", "opened old", "default admin");
+            assertThat(as(node.port(), "typo", "kept", "ECHO", "a")).startsWith("-NOPERM");
         }
     }
 
