@@ -8,10 +8,12 @@ import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.nodeclient.Reply;
 import dev.dunlin.controlplane.workflow.WorkflowFaultTest.Scenario;
 import dev.dunlin.controlplane.workflow.plan.Plan;
+import dev.dunlin.controlplane.workflow.plan.Recover;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,6 +112,31 @@ class LoginPlansTest {
                                         };
                             })
                     .hasMessageEndingWith("anyone could read their data at " + open);
+        }
+    }
+
+    @Test
+    void givenAnOpenSpare_whenItIsToReplaceALostShard_thenOnlyAPasswordLetsItJoin()
+            throws Exception {
+        FakeCluster cluster = locked(Scenario.ADD_WITH_REPLICA, 7007, "login_required");
+        cluster.runDunlin();
+        for (int port : List.of(7001, 7004)) {
+            cluster.at(port).up = false;
+            cluster.at(port).failed = true;
+        }
+        HostPort spare = WorkflowFaultTest.at(7007);
+
+        try (var harness = new Harness(temp, cluster)) {
+            Callable<Plan> plan =
+                    () ->
+                            new Recoveries(harness.changes)
+                                    .plan(Recover.Missing.EMPTY, List.of(spare));
+
+            assertThatThrownBy(plan::call)
+                    .hasMessageEndingWith("anyone could read their data at " + spare);
+
+            cluster.at(7007).moreInfo.put("login_required", "1");
+            assertThat(plan.call().joining(cluster.at(7007).id)).isPresent();
         }
     }
 
