@@ -36,6 +36,7 @@ public final class HealthChecks {
 
     private final ClusterSnapshot snapshot;
     private final Topology topology;
+    private final Optional<Inventory> inventory;
     private final boolean moving;
     private final OutageRemedies remedies;
     private final Findings findings;
@@ -48,6 +49,7 @@ public final class HealthChecks {
         this.findings = findings;
         this.snapshot = snapshot;
         this.topology = snapshot.topology();
+        this.inventory = inventory;
         this.moving = moving;
         var survivors = new Survivors(snapshot);
         boolean needsRecovery = findings.attempt("shards", survivors::needsRecovery).orElse(false);
@@ -364,7 +366,7 @@ public final class HealthChecks {
                                 .findFirst()
                                 .or(this::down)
                                 .map(remedies::forNode)
-                                .orElse(OutageRemedies.addReplica(snapshot, primary)));
+                                .orElseGet(() -> addReplica(primary)));
             }
 
             for (ClusterNode replica : replicas) {
@@ -378,6 +380,13 @@ public final class HealthChecks {
     private boolean wantsNoReplicas() {
         return down().isEmpty()
                 && (snapshot.declares(Declaration.NO_REPLICAS) || seemsBuiltWithoutReplicas());
+    }
+
+    private Remedy addReplica(ClusterNode primary) {
+        return OutageRemedies.addReplica(
+                snapshot,
+                primary,
+                inventory.flatMap(copies -> copies.idleNodeFor(primary.slots())));
     }
 
     private boolean seemsBuiltWithoutReplicas() {

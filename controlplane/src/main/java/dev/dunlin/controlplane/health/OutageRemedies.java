@@ -51,9 +51,7 @@ final class OutageRemedies {
     /// {@return how to get a node back, or to go on without it} `replace-node` refuses a node that is down and has slots.
     Remedy forNode(ClusterNode node) {
         Optional<Remedy> ofRunning =
-                forScript(node)
-                        .or(() -> forDisk(node))
-                        .or(() -> LinkChecks.remedy(survivors.snapshot(), node));
+                forScript(node).or(() -> LinkChecks.remedy(survivors.snapshot(), node));
         if (ofRunning.isPresent()) {
             return ofRunning.get();
         }
@@ -100,17 +98,6 @@ final class OutageRemedies {
                         : Remedy.WATCH.noting("the other nodes do not report it as down yet"));
     }
 
-    /// A node that cannot write its files answers a new connection only with that error.
-    private Optional<Remedy> forDisk(ClusterNode node) {
-        return survivors
-                .snapshot()
-                .silence(node.address())
-                .filter(failure -> failure.shows(NodeException.Fact.CANNOT_WRITE))
-                .map(_ ->
-                        Remedy.NONE.noting(
-                                "it runs, so do not restart it; free space on its disk, or repair the disk (docs/runbooks/disk-full.md)"));
-    }
-
     /// {@return how to end the script that keeps a node from answering; empty if none does}
     ///
     /// `clusterctl call` would end the scripts of all nodes.
@@ -132,11 +119,18 @@ final class OutageRemedies {
     }
 
     /// Without an address, `add-node` starts a node of the local cluster.
-    static Remedy addReplica(ClusterSnapshot snapshot, ClusterNode primary) {
+    ///
+    /// @param idle an empty node that runs already
+    static Remedy addReplica(
+            ClusterSnapshot snapshot, ClusterNode primary, Optional<HostPort> idle) {
         if (new Survivors(snapshot).needsRecovery()) {
             return Remedy.NONE.noting("add a replica when the cluster serves all slots again");
         }
         Remedy add = Remedy.clusterctl("add-node --replica --primary", primary.name());
+        if (idle.isPresent()) {
+            return add.with(idle.get().toString())
+                    .noting("that node is empty, and runs at the address of a lost one");
+        }
         return isLocal(snapshot, primary)
                 ? add
                 : add.with("HOST:PORT").noting("HOST:PORT is an empty node");

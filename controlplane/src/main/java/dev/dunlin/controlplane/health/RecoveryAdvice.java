@@ -26,7 +26,7 @@ record RecoveryAdvice(Survivors survivors, Inventory inventory) {
     Remedy remedy() {
         ClusterSnapshot snapshot = survivors.snapshot();
         Optional<ClusterNode> loading =
-                snapshot.topology().nodes().stream().filter(survivors::isLoading).findFirst();
+                snapshot.topology().nodes().stream().filter(snapshot::isLoading).findFirst();
         if (loading.isPresent()) {
             return Remedy.WATCH.noting(
                     Advice.of(

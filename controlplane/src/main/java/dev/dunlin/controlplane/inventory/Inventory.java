@@ -104,6 +104,20 @@ public final class Inventory {
                 .toList();
     }
 
+    /// {@return an empty node that runs, in no cluster, at the address of a lost node of these slots, or of one whose slots are not known}
+    public Optional<HostPort> idleNodeFor(SlotSet slots) {
+        return known(KnownCopy.Kind.LOST_NODE)
+                .filter(lost -> lost.slots().isEmpty() || lost.slots().intersects(slots))
+                .flatMap(lost -> Stream.ofNullable(HostPort.parse(lost.place())))
+                .filter(address -> {
+                    FormerMember answer = formerMembers.get(address);
+                    return answer != null
+                            && !answer.declaredLost()
+                            && Info.keys(answer.info()) == 0;
+                })
+                .findFirst();
+    }
+
     private Stream<KnownCopy> known(KnownCopy.Kind kind) {
         return known.stream().filter(copy -> copy.kind() == kind);
     }
@@ -321,7 +335,7 @@ public final class Inventory {
         }
         CopyAge age = CopyAge.of(info);
         Copy.State state =
-                survivors.isLoading(node)
+                snapshot.isLoading(node)
                         ? Copy.State.LOADING
                         : age.fromFiles() ? Copy.State.RESTARTED : Copy.State.READABLE;
         return new Copy(

@@ -116,10 +116,6 @@ public record Survivors(ClusterSnapshot snapshot) {
                 && !isReplaced(node);
     }
 
-    public boolean isLoading(ClusterNode node) {
-        return Info.number(snapshot.infoOf(node), "loading", 0) > 0;
-    }
-
     /// {@return whether no majority of the voters is left} Nodes that only the control plane cannot reach still count.
     public boolean lacksMajority() {
         var voting = new Voting(snapshot);
@@ -210,7 +206,7 @@ public record Survivors(ClusterSnapshot snapshot) {
 
     /// {@return whether all nodes of a lossless shard answer, and each member still has the data with which it joined the in-sync set}
     public boolean answersWithItsData(ShardDurability shard) {
-        return shard.nodes().stream().allMatch(node -> answers(node) && !isLoading(node))
+        return shard.nodes().stream().allMatch(node -> answers(node) && !snapshot.isLoading(node))
                 && shard.inSync().size() == shard.newest().members().size();
     }
 

@@ -18,6 +18,7 @@ import dev.dunlin.controlplane.nodeclient.FormerMember;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,15 +37,38 @@ class CopyAdviceTest {
     }
 
     private List<Finding> findings(Map<HostPort, FormerMember> formerMembers) {
+        return CopyChecks.run(new Inventory(snapshot(), formerMembers));
+    }
+
+    private ClusterSnapshot snapshot() {
         var view =
                 ClusterNodesParser.parse(
                         "1".repeat(40)
                                 + " 192.0.2.1:6379@16379 myself,master - 0 0 1 connected 0-16383");
-        var snapshot =
-                new ClusterSnapshot(
-                        new Topology(view),
-                        Map.of(PRIMARY, new ClusterSnapshot.Report.Answered(view, info, Map.of())));
-        return CopyChecks.run(new Inventory(snapshot, formerMembers));
+        return new ClusterSnapshot(
+                new Topology(view),
+                Map.of(PRIMARY, new ClusterSnapshot.Report.Answered(view, info, Map.of())));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 0, 192.0.2.2:6379", "false, 1, HOST:PORT", "true, 0, HOST:PORT"})
+    void givenANodeAtALostAddress_whenItsShardLacksAReplica_thenItIsAdvisedIfItIsEmpty(
+            boolean declaredLost, int keys, String advised) {
+        declareLost(1, 1000);
+        var there = new FormerMember(declaredLost, Map.of("db0", "keys=" + keys));
+        var findings = new Findings();
+
+        HealthChecks.run(
+                snapshot(),
+                Optional.of(new Inventory(snapshot(), Map.of(LOST, there))),
+                false,
+                findings);
+
+        assertThat(findings.list())
+                .filteredOn(finding -> finding.check() == Finding.Check.SHARD_WITHOUT_REPLICA)
+                .map(finding -> finding.remedy().line())
+                .containsExactly(
+                        "clusterctl add-node --replica --primary " + PRIMARY + " " + advised);
     }
 
     private void setAside(String reason) {

@@ -32,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -365,7 +366,8 @@ class OutageAdviceTest {
         lose(1, 4);
         ClusterNode primary = snapshot().topology().primaries().getLast();
 
-        assertThat(OutageRemedies.addReplica(snapshot(), primary).arguments()).isEmpty();
+        assertThat(OutageRemedies.addReplica(snapshot(), primary, Optional.empty()).arguments())
+                .isEmpty();
     }
 
     @Test

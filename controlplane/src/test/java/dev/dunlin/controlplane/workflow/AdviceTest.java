@@ -253,19 +253,6 @@ class AdviceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {7002, 7005})
-    void givenANodeWithAFullDisk_whenChecked_thenItIsNotToBeRestarted(int port) throws Exception {
-        var cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
-        cluster.at(port).busy = "MISCONF Errors writing to the AOF file: No space left on device";
-
-        assertThat(check(cluster, Finding.Check.NODE_UNREACHABLE))
-                .singleElement()
-                .extracting(Finding::remedy)
-                .asString()
-                .contains("do not restart it; free space");
-    }
-
-    @ParameterizedTest
     @ValueSource(strings = {"SCRIPT KILL", "FUNCTION KILL"})
     void givenAPrimaryThatIsBusyWithAScript_whenChecked_thenTheScriptIsToBeKilled(String kill)
             throws Exception {

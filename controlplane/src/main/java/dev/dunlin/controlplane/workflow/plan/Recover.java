@@ -137,7 +137,7 @@ public final class Recover {
                                 + silence.map(failure -> " (" + failure.text() + ")").orElse(""),
                         silence.map(failure -> failure.adviceOr(wait)).orElse(wait));
             }
-            if (survivors.isLoading(node)) {
+            if (snapshot.isLoading(node)) {
                 throw new Refused(
                         Refused.Code.PRECONDITION,
                         node.name() + " is still loading its data",
