@@ -104,17 +104,19 @@ class WholeKeysTest {
     private static UnaryOperator<List<String>> killedAt(int step) throws IOException {
         target.run("CONFIG RESETSTAT");
         var steps = new AtomicInteger();
+        var transactions = new AtomicInteger();
         return command -> {
             if (steps.addAndGet(STEPS.contains(command.getFirst()) ? 1 : 0) < step) {
+                transactions.addAndGet(command.getFirst().equals("EXEC") ? 1 : 0);
                 return command;
             }
-            // Only a value in transactions has a second step.
+            // The end of the connection may discard what the target has not yet run.
             Await.until(
-                    "the earlier steps have run",
+                    "the earlier transactions have run",
                     () ->
-                            step == 1
+                            transactions.get() == 0
                                     || target.run("INFO commandstats")
-                                            .contains("exec:calls=" + (step - 1) + ","));
+                                            .contains("exec:calls=" + transactions + ","));
             throw new IllegalStateException("killed");
         };
     }
