@@ -70,6 +70,27 @@ class AbsentFollowerTest {
     }
 
     @Test
+    void givenAnArchiverThatIsAway_whenAShardIsAdded_thenTheArchiveHasNoGap() throws Exception {
+        Path place = temp.resolve("archive");
+        TestServers first = open.add(TestServers.ofOneShard(temp, SMALL_BACKLOG));
+        TestServers added = open.add(TestServers.ofEmptyNode(temp, SMALL_BACKLOG));
+        first.run("SET {large}migrated 1");
+        archiveUntilConfirmed(first, place).stop();
+
+        first.clusterctl(0, "add-node", added.address(), "--yes");
+        String slot = first.run("CLUSTER KEYSLOT large");
+        first.clusterctl(0, "reshard", "--slots", slot, "--to", added.address(), "--yes");
+        writeMuch(added, "a");
+        Map<String, String> before = added.contents();
+        Instant time = between();
+        writeMuch(added, "b");
+
+        assertThat(archiveUntilConfirmed(first, place).stop()).doesNotContain("copying");
+        first.clusterctl(0, "restore", place, "--to-time", time, "--flush", "--yes");
+        assertThat(added.contents()).hasSize(2).isEqualTo(before);
+    }
+
+    @Test
     void givenAStandbyAgentThatIsAway_whenItReturns_thenNoSlotIsCopiedAgain() throws Exception {
         TestServers east = open.add(TestServers.ofOneShard(temp, SMALL_BACKLOG));
         TestServers west = open.add(TestServers.ofOneShard(temp));

@@ -76,13 +76,22 @@ final class TestServers implements Closeable {
         return ofOneNode(new TestServers(temp, 1, old.firstPort));
     }
 
+    /// Starts a node that belongs to no cluster yet.
+    static TestServers ofEmptyNode(Path temp, Object... options) throws Exception {
+        return new TestServers(temp, 1).startOneNode(options);
+    }
+
     private static TestServers ofOneNode(TestServers flock, Object... options) throws Exception {
-        flock.start(
+        flock.startOneNode(options).formCluster();
+        return flock;
+    }
+
+    private TestServers startOneNode(Object... options) throws Exception {
+        start(
                 NodeProgram.command(List.of("-Xmx128m")),
                 0,
                 List.of(Programs.words("--cluster-enabled", "yes", options)));
-        flock.join().formCluster();
-        return flock;
+        return join();
     }
 
     /// Starts a second cluster from the files of a cluster of one node.
@@ -101,12 +110,8 @@ final class TestServers implements Closeable {
     /// Adds a replica to a cluster of one node. Its connection reads from it.
     static TestServers ofReplica(Path temp, TestServers primary, Object... options)
             throws Exception {
-        var flock = new TestServers(temp, 1);
-        flock.start(
-                NodeProgram.command(List.of("-Xmx128m")),
-                0,
-                List.of(Programs.words("--cluster-enabled", "yes", options)));
-        flock.join().at(0, "READONLY");
+        TestServers flock = ofEmptyNode(temp, options);
+        flock.at(0, "READONLY");
         Formation.Client both =
                 (port, words) -> (port == flock.port(0) ? flock : primary).at(0, (Object[]) words);
         new Formation(both, DEADLINE_MS).addReplica(flock.port(0), primary.port(0));
