@@ -128,11 +128,15 @@ class DemotionTest {
                 Node added = TestNodes.clustered(dir.resolve("added"))) {
             assertThat(line(old, "STANDBY ROLE ,none,0,false p,standby,1,false")).isEqualTo("+OK");
             TestNodes.meet(List.of(old, added));
-            assertThat(line(added, "CLUSTER SETSLOT 15495 NODE " + TestNodes.id(added)))
-                    .isEqualTo("+OK");
-            line(added, "CLUSTER BUMPEPOCH");
 
-            Await.until("it waits for its keys", () -> line(added, "GET a").startsWith("-LOADING"));
+            Await.until(
+                    "it waits for its keys",
+                    () -> {
+                        // Until the two epochs differ, a heartbeat can take the slot back.
+                        line(added, "CLUSTER BUMPEPOCH");
+                        line(added, "CLUSTER SETSLOT 15495 NODE " + TestNodes.id(added));
+                        return line(added, "GET a").startsWith("-LOADING");
+                    });
             assertThat(line(added, "SET a 1")).contains("READONLY", "standby cluster");
         }
     }
