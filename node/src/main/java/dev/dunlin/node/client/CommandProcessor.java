@@ -7,6 +7,7 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandRunner;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.command.args.OncePrefix;
 import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.command.table.CommandTable;
@@ -57,13 +58,16 @@ final class CommandProcessor {
     private final BusyClients busy;
     private final LongGets longGets;
     private final @Nullable Command get;
+    private final @Nullable Command once;
 
     private final Requests requests = new Requests();
     private final Args args;
 
-    // For each request in the batch: its command, the hash and
+    // For each request in the batch: its command, whether an [OncePrefix] precedes that, the hash
+    // and
     // slot of its first key, and the client's database.
     private final @Nullable Command[] rows = new Command[Requests.BATCH_MAX];
+    private final boolean[] hasId = new boolean[Requests.BATCH_MAX];
     private final long[] hashes = new long[Requests.BATCH_MAX];
     private final int[] slots = new int[Requests.BATCH_MAX];
     private final Database[] databases = new Database[Requests.BATCH_MAX];
@@ -112,6 +116,7 @@ final class CommandProcessor {
         this.busy = parts.busy;
         this.longGets = longGets;
         this.get = table.find("get");
+        this.once = table.find(OncePrefix.NAME);
         reply.shortcut(this::sendLongGet);
         reply.unchanged(runner::hasChangedNothing);
     }
@@ -289,14 +294,22 @@ final class CommandProcessor {
     }
 
     /// Looks up the commands of a client's requests, and hashes their first keys.
+    @SuppressWarnings("ReferenceEquality") // The table has one object for each command.
     private void lookUp(Client client, int from, int to) {
         Database database = ctx.keyspace().database(client.database());
         for (int i = from; i < to; i++) {
             databases[i] = database;
             int first = requests.firstArgument(i);
             Command row = table.find(requests.address(first), requests.bytes(first));
+            int count = requests.argumentCount(i);
+            hasId[i] = row == once && bindsAfterPrefix(i);
+            if (hasId[i]) {
+                first += args.prefixWords();
+                count = args.count();
+                row = table.find(args.address(0), args.bytes(0));
+            }
             rows[i] = row;
-            if (row == null || row.firstKey() == 0 || row.firstKey() >= requests.argumentCount(i)) {
+            if (row == null || row.firstKey() == 0 || row.firstKey() >= count) {
                 hashes[i] = 0;
                 slots[i] = -1;
                 continue;
@@ -305,6 +318,12 @@ final class CommandProcessor {
             hashes[i] = ctx.keyspace().hash(requests.address(key), requests.bytes(key));
             slots[i] = args.slotOf(requests.address(key), requests.bytes(key));
         }
+    }
+
+    /// {@return whether the request is a valid ONCE} Then `args` are those of its command.
+    private boolean bindsAfterPrefix(int request) {
+        requests.bindTo(args, request);
+        return args.is(0, OncePrefix.NAME) && OncePrefix.skip(args);
     }
 
     /// Prefetches the memory that the requests will need into the CPU cache. A single key would
@@ -320,7 +339,7 @@ final class CommandProcessor {
                         databases[i],
                         slots[i],
                         hashes[i],
-                        requests.argumentCount(i) > 2 ? i : KeysAhead.NO_REQUEST);
+                        requests.argumentCount(i) > 2 && !hasId[i] ? i : KeysAhead.NO_REQUEST);
             }
             if (hasFurtherKeys(i)) {
                 room -= addFurtherKeys(i, room);
@@ -342,7 +361,7 @@ final class CommandProcessor {
 
     private boolean hasFurtherKeys(int request) {
         Command row = rows[request];
-        return slots[request] >= 0 && row != null && row.lastKey() == -1;
+        return slots[request] >= 0 && !hasId[request] && row != null && row.lastKey() == -1;
     }
 
     /// {@return how many it has added} They share the slot of the first key, or the command will be refused.
@@ -385,7 +404,9 @@ final class CommandProcessor {
             connection.room().needsNoRequests();
         }
         for (int i = first; i < end; i++) {
-            requests.bindTo(args, i);
+            if (!hasId[i] || !bindsAfterPrefix(i)) {
+                requests.bindTo(args, i);
+            }
             runningRequest = i;
             if (slots[i] >= 0) {
                 args.cacheKeyHash(requireNonNull(rows[i]).firstKey(), hashes[i], slots[i]);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.base.receipt.RequestId;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.command.blocking.KeyWaiters;
@@ -10,6 +11,7 @@ import dev.dunlin.node.records.HeldSlots;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +25,10 @@ final class BlockedCalls implements KeyWaiters.Engine {
     private final CommandRunner runner;
     private final CommandContext ctx;
     private final Guards guards;
+    private final OnceRequests once;
 
-    BlockedCalls(CommandRunner runner, Guards guards) {
+    BlockedCalls(CommandRunner runner, Guards guards, OnceRequests once) {
+        this.once = once;
         this.runner = runner;
         this.ctx = runner.context();
         this.guards = guards;
@@ -69,6 +73,29 @@ final class BlockedCalls implements KeyWaiters.Engine {
         }
         count(command, refusal);
         return refusal;
+    }
+
+    @Override
+    public @Nullable Consumer<ReplyWriter> answerOfReceipt(Client client) {
+        RequestId id = client.requestId();
+        return id == null ? null : once.answer(client, id, false);
+    }
+
+    @Override
+    public void timedOut(
+            Client client,
+            Command command,
+            Args args,
+            Consumer<ReplyWriter> timedOut,
+            ReplyWriter scratch) {
+        RequestId id = client.requestId();
+        if (id == null || runner.isRunning()) {
+            return;
+        }
+        ctx.enter(client, ctx.services().exactTime().toEpochMilli());
+        if (guards.admit(ctx, client, command, args, true) == null) {
+            once.timedOut(id, timedOut, scratch);
+        }
     }
 
     private static boolean endsWait(RespError refusal) {

@@ -2,18 +2,22 @@
 package dev.dunlin.node.command;
 
 import dev.dunlin.base.Invariant;
+import dev.dunlin.base.receipt.RequestId;
 import dev.dunlin.node.acl.UserStats;
 import dev.dunlin.node.command.access.CommandAudit;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.command.args.OncePrefix;
 import dev.dunlin.node.command.link.ClientRoom;
+import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.command.link.UnfinishedWork;
 import dev.dunlin.node.command.log.CommandQueue;
 import dev.dunlin.node.command.log.Effects;
 import dev.dunlin.node.command.log.LogUnit;
+import dev.dunlin.node.command.log.ReceiptLog;
 import dev.dunlin.node.command.log.WriteLog;
 import dev.dunlin.node.command.observe.CommandTiming;
 import dev.dunlin.node.command.session.Client;
@@ -33,6 +37,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Takes a command from its arrival through all checks to its handler, and then its effects to the log.
@@ -62,6 +67,8 @@ public final class CommandRunner {
     private final WriteLog log;
     private final LogUnit unit;
     private final Removals removals;
+    private final ReceiptLog receiptLog;
+    private final OnceRequests once;
     private final InternalErrors internalErrors;
     private final long messageBytesMax;
 
@@ -70,6 +77,9 @@ public final class CommandRunner {
 
     private final CommandTiming timing;
     private boolean inTransaction;
+
+    /// How many transactions and scripts have run.
+    private long unitsRun;
 
     /// How many commands of clients are running: a second one while a script is busy.
     private int running;
@@ -134,9 +144,11 @@ public final class CommandRunner {
                         new Args(index, slotted),
                         new Args(index, slotted));
         this.removals = new Removals(ctx, log);
+        this.receiptLog = new ReceiptLog(ctx.keyspace().receipts(), this::logMark);
+        this.once = new OnceRequests(ctx, guards, receiptLog);
         this.internalErrors = new InternalErrors(ctx);
         ctx.runner(this);
-        ctx.listeners().blockedKeys().attach(new BlockedCalls(this, guards));
+        ctx.listeners().blockedKeys().attach(new BlockedCalls(this, guards, once));
     }
 
     /// {@return what measures how long commands take}
@@ -151,6 +163,11 @@ public final class CommandRunner {
     /// {@return what deletes expired and evicted keys}
     public Removals removals() {
         return removals;
+    }
+
+    /// {@return what changes the receipts} Inside [#runTogether], the changes are a part of its unit.
+    public ReceiptLog receiptLog() {
+        return receiptLog;
     }
 
     /// Runs one command of `client`, or queues it, or refuses it.
@@ -234,6 +251,9 @@ public final class CommandRunner {
                 if (Guards.holds(refusal)) {
                     hold = refusal == Guards.WAIT ? Hold.PAUSED : Hold.THROTTLED;
                     return false;
+                }
+                if (args.prefixWords() > 0) {
+                    refusal = once.admit(client, command, args, refusal);
                 }
                 // The checks may have evicted a key that this client has cached.
                 writeInvalidations(client, reply);
@@ -388,7 +408,12 @@ public final class CommandRunner {
         reply.beginDroppable();
         running++;
         try {
-            invoke(client, command, args, reply, again || client.unfinished() != null);
+            RequestId id = client.requestId();
+            if (id == null) {
+                invoke(client, command, args, reply, again || client.unfinished() != null);
+            } else {
+                invokeOnce(id, client, command, args, reply, again);
+            }
         } finally {
             reply.mayWait(Waiting.NEVER);
             dropped = reply.endDroppable(mark);
@@ -398,6 +423,43 @@ public final class CommandRunner {
             wantedReplies = mark;
             ctx.services().stats().countError(RespError.REPLY_DROPPED);
             reply.error(RespError.REPLY_DROPPED);
+        }
+    }
+
+    /// Answers a request that has an id from its receipt, or runs it and logs its effects and its receipt as one unit.
+    private void invokeOnce(
+            RequestId id,
+            Client client,
+            Command command,
+            Args args,
+            ReplyWriter reply,
+            boolean again) {
+        Consumer<ReplyWriter> answer = once.answer(client, id, OncePrefix.isFetch(args));
+        if (answer != null) {
+            failure = null;
+            if (command.isExec()) {
+                TransactionCommands.discard(ctx, client);
+            }
+            reply.mayWait(Waiting.NEVER);
+            answer.accept(reply);
+            return;
+        }
+        long mark = reply.mark();
+        long versionedBefore = reply.versionedParts();
+        long unitsBefore = unitsRun;
+        unit.expectMore();
+        try {
+            invoke(client, command, args, reply, again || client.unfinished() != null);
+            ClientWait wait = client.blocked();
+            if (runsAgain || (wait != null && wait.runsAgain())) {
+                return;
+            }
+            boolean succeeded = failure == null && (!command.isExec() || unitsRun != unitsBefore);
+            if (succeeded || ctx.changesOfCommands() != changesAtCall) {
+                once.ran(id, reply, mark, versionedBefore);
+            }
+        } finally {
+            endUnit();
         }
     }
 
@@ -684,17 +746,24 @@ public final class CommandRunner {
         } finally {
             inTransaction = inOther;
             if (!inOther) {
-                unit.end();
-                for (var cursor = messages.cursor(); cursor.next(loggedArgs); ) {
-                    log.appendMessage(loggedArgs);
-                }
-                messages.clear();
+                unitsRun++;
                 commandsInside = 0;
                 unitClock.unitEnded();
                 heapOverfull = false;
-                releaseArguments();
+                if (!unit.expectsMore()) {
+                    endUnit();
+                }
             }
         }
+    }
+
+    private void endUnit() {
+        unit.end();
+        for (var cursor = messages.cursor(); cursor.next(loggedArgs); ) {
+            log.appendMessage(loggedArgs);
+        }
+        messages.clear();
+        releaseArguments();
     }
 
     /// Runs one command of [#runTogether]. Its arguments must stay in memory as long as [#needsArguments] says so.
@@ -758,6 +827,9 @@ public final class CommandRunner {
         // SCRIPT KILL and SHUTDOWN must still work.
         heapOverfull = false;
         timing.pause(unixMs);
+        if (args.is(0, OncePrefix.NAME)) {
+            var _ = OncePrefix.skip(args);
+        }
         try {
             return run(client, null, args, unixMs, reply);
         } finally {
@@ -767,10 +839,13 @@ public final class CommandRunner {
         }
     }
 
-    /// Logs a mark as a part of the unit of [#runTogether].
-    public void logInside(byte[][] mark) {
+    /// Logs a mark: as a part of the running transaction, script or request with an id, or else alone.
+    public void logMark(byte[][] mark) {
         if (log.isActive()) {
-            unit.add(0, mark);
+            unit.add(ctx.client().database(), mark);
+            if (!inTransaction && !unit.expectsMore()) {
+                unit.end();
+            }
         }
     }
 
@@ -799,7 +874,7 @@ public final class CommandRunner {
             if (itself) {
                 unit.add(database, effects.takeForm(args, loggedArgs));
             }
-            if (!inTransaction) {
+            if (!inTransaction && !unit.expectsMore()) {
                 unit.end();
                 releaseArguments();
             }

@@ -81,6 +81,10 @@ public final class Directives {
             "what is evicted when `maxmemory` is reached; `noeviction` refuses writes");
     public static final Setting<Integer> MAX_MEMORY_SAMPLES = MEMORY.mutable("maxmemory-samples", integer(1, MAX), 5,
             "keys sampled for each eviction; more samples follow the policy more closely and take longer");
+    public static final Setting<Integer> RECEIPT_TTL = MEMORY.mutable("receipt-ttl", integer(1, MAX), 86_400,
+            "seconds for which an id of `ONCE ID` is remembered; after that it counts as new. A change applies to later requests");
+    public static final Setting<Integer> RECEIPT_MAX_MEMORY_PERCENT = MEMORY.mutable("receipt-maxmemory-percent", integer(1, 100), 50,
+            "the part of `maxmemory` that the receipts of requests with ids may take; beyond it, new ids are refused with OOM");
     public static final Setting<Integer> EVICTION_TENACITY = MEMORY.mutable("maxmemory-eviction-tenacity", integer(0, 100), 10,
             "how long evicting may delay a command: 10 is half a millisecond, 100 until there is room");
     public static final Setting<Boolean> REPLICA_IGNORE_MAX_MEMORY = MEMORY.mutable("replica-ignore-maxmemory", yesNo(), true,

@@ -6,6 +6,7 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedTransfer;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.StandbyPosition;
+import dev.dunlin.base.receipt.Receipt;
 import dev.dunlin.base.text.Phrase;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
@@ -68,6 +69,7 @@ final class IncomingMigrations {
                     "ERR "
                             + Phrase.SLOW_TARGET_REPLICAS
                             + " do not keep up, or are not connected to it");
+    private static final RespError PAUSED = RespError.of("ERR The target node is paused");
     static final RespError TOO_LATE =
             RespError.of("ERR The target node was asked too late to take the slots");
 
@@ -78,6 +80,7 @@ final class IncomingMigrations {
     private final ClusterSide cluster;
     private final MigrationHistory log;
     private final OldCopies oldCopies;
+    private final MigratedReceipts receipts;
     private final List<MigrationTarget> receivers = new ArrayList<>();
 
     /// The sources whose imports [#outOfMemory] has failed, until they disconnect.
@@ -90,7 +93,9 @@ final class IncomingMigrations {
             Replication replication,
             ClusterSide cluster,
             MigrationHistory log,
-            OldCopies oldCopies) {
+            OldCopies oldCopies,
+            MigratedReceipts receipts) {
+        this.receipts = receipts;
         this.loop = loop;
         this.settings = settings;
         this.keyspace = keyspace;
@@ -139,6 +144,7 @@ final class IncomingMigrations {
         receiver.rules().asked(left);
         receiver.progress(loop.steadyMs());
         oldCopies.add(slots);
+        receipts.drop(slots);
         oldCopies.proceed();
         return left;
     }
@@ -292,6 +298,16 @@ final class IncomingMigrations {
         }
     }
 
+    /// {@return false if the receipts must wait, because the log must not grow now}
+    boolean addReceipts(Client client, long horizonMs, List<Receipt> added) {
+        require(client).expectReceipts();
+        if (cluster.viewOfPrimary() == null && receipts.changeAnything(horizonMs, added)) {
+            return false;
+        }
+        receipts.add(horizonMs, added);
+        return true;
+    }
+
     /// Takes the slots, when the replicas have the remaining keys too.
     ///
     /// @param transferId not 0 in lossless mode. The target then only says that it is prepared, and the source decides
@@ -310,6 +326,12 @@ final class IncomingMigrations {
     @Nullable RespError claim(MigrationTarget receiver, long transferId) {
         if (!receiver.rules().mayTake(cluster.steadyMs())) {
             return TOO_LATE;
+        }
+        if (!receiver.getsReceipts()) {
+            if (cluster.viewOfPrimary() == null) {
+                return PAUSED;
+            }
+            receipts.cameWithout(receiver.slots());
         }
         String source = receiver.record().source().toString();
         CommandResult result =

@@ -7,6 +7,7 @@ import dev.dunlin.base.UserData;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.receipt.Receipt;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.model.ClusterView;
@@ -202,6 +203,12 @@ final class MigrationSource implements TargetLink.Listener {
                                 copy.sliced().endThrottling();
                                 releaseWriters();
                             });
+        }
+    }
+
+    void changed(Receipt receipt) {
+        if (rules.copies()) {
+            copy.receipts().changed(receipt);
         }
     }
 

@@ -23,6 +23,7 @@ final class MigrationTarget {
     private final MigrationTargetRules rules;
     private AckWaits.@Nullable Goal goal;
     private long receivedBytes;
+    private boolean getsReceipts;
 
     MigrationTarget(
             Client client, SlotSet slots, MigrationRecord record, MigrationTargetRules rules) {
@@ -46,6 +47,15 @@ final class MigrationTarget {
 
     MigrationTargetRules rules() {
         return rules;
+    }
+
+    /// {@return whether the source sends the receipts of the slots}
+    boolean getsReceipts() {
+        return getsReceipts;
+    }
+
+    void expectReceipts() {
+        getsReceipts = true;
     }
 
     /// {@return the goal of the first poll} Distant replicas would never reach a new one within each poll.

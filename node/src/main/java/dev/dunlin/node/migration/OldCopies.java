@@ -32,6 +32,7 @@ final class OldCopies {
     private final WriteLog log;
     private final ChangeFeed feed;
     private final KeyMigrator.Arrivals deletions;
+    private final MigratedReceipts receipts;
     private final Supplier<@Nullable ClusterView> view;
     private final Supplier<SlotSet> inUse;
     private boolean scheduled;
@@ -44,6 +45,7 @@ final class OldCopies {
             WriteLog log,
             ChangeFeed feed,
             KeyMigrator.Arrivals deletions,
+            MigratedReceipts receipts,
             Supplier<@Nullable ClusterView> view,
             Supplier<SlotSet> inUse) {
         this.loop = loop;
@@ -51,6 +53,7 @@ final class OldCopies {
         this.log = log;
         this.feed = feed;
         this.deletions = deletions;
+        this.receipts = receipts;
         this.view = view;
         this.inUse = inUse;
     }
@@ -85,16 +88,21 @@ final class OldCopies {
             return;
         }
         SlotSet idle = keyspace.moving().slots().minus(inUse.get()).minus(awaitingOwner(now));
+        receipts.dropCopies(idle, slot -> isCopy(now, slot));
         var settled = SlotSet.builder();
         for (int slot = idle.next(0); slot >= 0 && !scheduled; slot = idle.next(slot + 1)) {
             if (now.isMine(slot) || keyspace.slotSize(slot) == 0) {
                 settled.add(slot);
-            } else if (now.ownerOf(slot) != null && now.inSync().mayDelete(slot)) {
-                // If no node owns the slot, these may be the only copies of its keys.
+            } else if (isCopy(now, slot)) {
                 delete(slot, settled);
             }
         }
         become(keyspace.moving().slots().minus(settled.build()));
+    }
+
+    /// If no node owns the slot, this node may have the only copies of its keys.
+    private static boolean isCopy(ClusterView now, int slot) {
+        return !now.isMine(slot) && now.ownerOf(slot) != null && now.inSync().mayDelete(slot);
     }
 
     /// {@return the slots of handovers in the change feed whose owner the shard's record has not decided yet}
@@ -135,10 +143,7 @@ final class OldCopies {
         ClusterView now = view.get();
         SlotSet idle = keyspace.moving().slots().minus(inUse.get());
         for (int slot = idle.next(0); slot >= 0 && now != null; slot = idle.next(slot + 1)) {
-            if (keyspace.slotSize(slot) > 0
-                    && !now.isMine(slot)
-                    && now.ownerOf(slot) != null
-                    && now.inSync().mayDelete(slot)) {
+            if (keyspace.slotSize(slot) > 0 && isCopy(now, slot)) {
                 deleteSome(slot);
                 return true;
             }

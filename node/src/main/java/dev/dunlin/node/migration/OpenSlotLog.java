@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.node.command.log.WriteLog;
@@ -13,15 +14,20 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /// Keeps the [OpenSlots] of a primary equal to the marks that the cluster bus has, and logs each change. It uses `REPLCONF capa`, which
-/// Redis and Valkey accept and ignore.
+/// Redis and Valkey accept and ignore. Receipts do not migrate key by key, so a slot that is closed lacks some.
 ///
 /// Thread: owned by the node's loop.
 final class OpenSlotLog {
     private final OpenSlots open;
     private final WriteLog log;
     private final ClusterSide cluster;
+    private final MigratedReceipts receipts;
 
-    OpenSlotLog(OpenSlots open, WriteLog log, ClusterSide cluster) {
+    /// The slots that were open at the former primary, until the next update.
+    private SlotSet inherited = SlotSet.EMPTY;
+
+    OpenSlotLog(OpenSlots open, WriteLog log, ClusterSide cluster, MigratedReceipts receipts) {
+        this.receipts = receipts;
         this.open = open;
         this.log = log;
         this.cluster = cluster;
@@ -32,6 +38,10 @@ final class OpenSlotLog {
         ClusterView view = cluster.viewOfPrimary();
         if (view == null) {
             return;
+        }
+        if (!inherited.isEmpty()) {
+            receipts.cameWithout(inherited);
+            inherited = SlotSet.EMPTY;
         }
         if (view.importing().isEmpty() && view.migrating().isEmpty() && open.marks().isEmpty()) {
             return;
@@ -47,6 +57,9 @@ final class OpenSlotLog {
         Set<Integer> changed = new TreeSet<>(wanted.keySet());
         changed.addAll(open.marks().keySet());
         changed.removeIf(slot -> Objects.equals(wanted.get(slot), open.marks().get(slot)));
+        changed.stream()
+                .filter(open.marks()::containsKey)
+                .forEach(closed -> receipts.cameWithout(SlotSet.of(closed)));
         changed.forEach(slot -> open.set(slot, wanted.get(slot)));
         if (log.isActive()) {
             log.append(
@@ -70,6 +83,7 @@ final class OpenSlotLog {
                                                 slot, mark.peer().value())
                                         : new ClusterCommand.SetSlotImporting(
                                                 slot, mark.peer().value())));
+        open.marks().keySet().forEach(slot -> inherited = inherited.union(SlotSet.of(slot)));
         open.clear();
     }
 }

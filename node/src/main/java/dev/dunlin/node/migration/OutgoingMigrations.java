@@ -5,6 +5,7 @@ import dev.dunlin.base.HeapBudget;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.receipt.Receipt;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.node.cluster.PeerCredentials;
@@ -78,6 +79,13 @@ final class OutgoingMigrations implements KeyChangeListener {
         this.lost = lost;
         this.retryHeld = retryHeld;
         this.random = random;
+        context.keyspace().receipts().onChange(this::changed);
+    }
+
+    private void changed(Receipt receipt) {
+        for (int i = 0; i < running.size(); i++) {
+            running.get(i).changed(receipt);
+        }
     }
 
     /// {@return the slots of all migrations that have not ended}

@@ -42,6 +42,7 @@ final class SlotCopy {
     private final DataFormat format;
     private final SlotWalk walk;
     private final ChangedKeys changed;
+    private final ReceiptCopy receipts;
 
     /// The keys that were found to be long, and those of them that are put off, due, and kept from changing.
     private final ChangedKeys longKeys;
@@ -82,6 +83,13 @@ final class SlotCopy {
         this.limit = format == DataFormat.REDIS ? TargetLimit.UNKNOWN : null;
         this.walk = new SlotWalk(context.keyspace(), slots);
         this.changed = new ChangedKeys(nameBytesMax);
+        this.receipts =
+                new ReceiptCopy(
+                        context.keyspace().receipts(),
+                        slots,
+                        rules,
+                        nameBytesMax / 2,
+                        format == DataFormat.REDIS);
         this.longKeys = new ChangedKeys(nameBytesMax / 4);
     }
 
@@ -89,8 +97,13 @@ final class SlotCopy {
         return walk;
     }
 
+    ReceiptCopy receipts() {
+        return receipts;
+    }
+
+    /// {@return how many keys and receipts have changed since they were sent}
     int changedKeys() {
-        return changed.size() + sliced.changedCount();
+        return changed.size() + sliced.changedCount() + receipts.changedCount();
     }
 
     /// {@return whether a changed key needs many batches} This looks up each of the [#changedKeys].
@@ -120,9 +133,9 @@ final class SlotCopy {
         return frozen.contains(key) || sliced.throttled().contains(key);
     }
 
-    /// {@return whether the next answer is that to the probe}
+    /// {@return whether the next answer is that to a question which older servers refuse}
     boolean isProbing() {
-        return probing;
+        return probing || receipts.isAsking();
     }
 
     boolean targetTakesSlices() {
@@ -131,6 +144,7 @@ final class SlotCopy {
 
     /// The target has answered the last batch.
     void answered(long number) {
+        receipts.answered(number);
         if (probing) {
             probing = false;
             limit = new TargetLimit(new RequestLimit(number));
@@ -172,15 +186,17 @@ final class SlotCopy {
         return restarts.getOrDefault(key, Integer.MAX_VALUE) <= RESTARTS_MAX;
     }
 
-    /// Adds the next keys of the walk.
+    /// Adds the next keys of the walk, or after them the next receipts.
     void copy(KeyBatch batch) {
-        if (!resendSliced(batch)) {
+        if (receipts.ask(batch) || !resendSliced(batch)) {
             return;
         }
         IntConsumer visitor = ref -> visit(batch, ref);
         do {
             if (!walk.next(visitor)) {
-                rules.copied();
+                if (receipts.copy(batch) && !rules.state().isLast()) {
+                    rules.copied();
+                }
                 return;
             }
         } while (due.isEmpty() && !batch.isFull() && !rules.state().isLast());
@@ -204,6 +220,7 @@ final class SlotCopy {
         if (!resendSliced(batch)) {
             return;
         }
+        receipts.resend(batch);
         int dueBefore = due.size();
         for (KeyName key = changed.poll();
                 key != null;

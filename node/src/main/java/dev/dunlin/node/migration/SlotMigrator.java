@@ -9,6 +9,7 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedTransfer;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.StandbyPosition;
+import dev.dunlin.base.receipt.Receipt;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
@@ -77,7 +78,8 @@ public final class SlotMigrator implements SlotMigrations {
         this.context = context;
         this.random = random;
         lost = new LostSlots(context.keyspace(), context.services().setAside().claimedKeys());
-        openSlots = new OpenSlotLog(context.keyspace().openSlots(), writeLog, cluster);
+        var receipts = new MigratedReceipts(context, loop::unixMs);
+        openSlots = new OpenSlotLog(context.keyspace().openSlots(), writeLog, cluster, receipts);
         IntSupplier endedMax = () -> settings.get(Directives.CLUSTER_SLOT_MIGRATION_LOG_MAX_LEN);
         log = new MigrationHistory(endedMax);
         importLog = new MigrationHistory(endedMax);
@@ -88,6 +90,7 @@ public final class SlotMigrator implements SlotMigrations {
                         writeLog,
                         cluster.feed(),
                         deletions,
+                        receipts,
                         cluster::viewOfPrimary,
                         this::slotsInUse);
         senders =
@@ -96,7 +99,14 @@ public final class SlotMigrator implements SlotMigrations {
                         random);
         receivers =
                 new IncomingMigrations(
-                        loop, settings, context.keyspace(), replication, cluster, log, oldCopies);
+                        loop,
+                        settings,
+                        context.keyspace(),
+                        replication,
+                        cluster,
+                        log,
+                        oldCopies,
+                        receipts);
         slices = new IncomingSlices(loop, context, replication, deletions);
         importParts =
                 new ImportParts(
@@ -216,6 +226,11 @@ public final class SlotMigrator implements SlotMigrations {
     public void handOver(
             Client client, FeedTransfer handover, Pairing ofSource, StandbyPosition position) {
         receivers.handOver(client, handover, ofSource, position);
+    }
+
+    @Override
+    public boolean addReceipts(Client client, long horizonMs, List<Receipt> receipts) {
+        return receivers.addReceipts(client, horizonMs, receipts);
     }
 
     @Override

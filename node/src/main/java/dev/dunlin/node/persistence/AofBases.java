@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence;
 
+import dev.dunlin.base.receipt.Receipt;
 import dev.dunlin.formats.rdb.RdbWriter;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
@@ -86,6 +87,7 @@ public final class AofBases {
             writer.aux("ctime", System.currentTimeMillis() / 1000);
             writer.aux("used-mem", keyspace.usedBytes());
             writer.aux("aof-base", 1);
+            writer.aux(Receipt.HORIZON_FIELD, 0);
             writer.end();
             ByteBuf bytes = writer.take();
             byte[] copy = new byte[bytes.readableBytes()];

@@ -167,6 +167,7 @@ public final class ReplyWriter {
     private boolean dropping;
 
     private long errors;
+    private long versionedParts;
 
     /// @param allocator if it has no pool, no buffer is reused here either
     public ReplyWriter(ByteBufAllocator allocator) {
@@ -275,7 +276,13 @@ public final class ReplyWriter {
 
     /// {@return whether the client has asked for RESP3}
     public boolean resp3() {
+        versionedParts++;
         return resp3;
+    }
+
+    /// {@return a number that rises with each part of a reply that may depend on the version of RESP, other than a null}
+    public long versionedParts() {
+        return versionedParts;
     }
 
     /// {@return whether nothing was written since `begin`}
@@ -403,7 +410,7 @@ public final class ReplyWriter {
     }
 
     /// {@return everything that was written since `mark`}
-    byte[] copySince(long mark) {
+    public byte[] copySince(long mark) {
         byte[] copy = new byte[Math.toIntExact(bytesSince(mark))];
         int offset = (int) mark;
         int copied = 0;
@@ -545,7 +552,7 @@ public final class ReplyWriter {
 
     /// True or false in RESP3, 1 or 0 in RESP2.
     public void truth(boolean value) {
-        if (resp3) {
+        if (resp3()) {
             line('#', new byte[] {(byte) (value ? 't' : 'f')});
         } else {
             integer(value);
@@ -555,7 +562,7 @@ public final class ReplyWriter {
     /// The digits of a number of any size; a bulk string in RESP2. Line breaks become spaces.
     public void bigNumber(byte[] text) {
         byte[] digits = withoutLineBreaks(text);
-        if (resp3) {
+        if (resp3()) {
             line('(', digits);
         } else {
             bulk(digits);
@@ -579,7 +586,7 @@ public final class ReplyWriter {
     public void number(double value) {
         // The text of -0 has a sign, which an integer would lose.
         if (value != 0 && ScoreText.isInteger(value)) {
-            if (resp3) {
+            if (resp3()) {
                 header(',', (long) value);
             } else {
                 bulkLong((long) value);
@@ -588,7 +595,7 @@ public final class ReplyWriter {
         }
         int bytes = ScoreText.write(value, digits);
         ensure(bytes + NUMBER_BYTES_MAX);
-        if (resp3) {
+        if (resp3()) {
             put(',');
         }
         long text = resp3 ? at : putShortHeader(at, '$', bytes);
@@ -598,7 +605,7 @@ public final class ReplyWriter {
 
     /// A number that is already text: a double in RESP3, a bulk string in RESP2.
     public void number(byte[] text) {
-        if (resp3) {
+        if (resp3()) {
             line(',', text);
         } else {
             bulk(text);
@@ -607,7 +614,7 @@ public final class ReplyWriter {
 
     /// A text with a format (three characters of one byte each) in RESP3, a bulk string in RESP2.
     public void verbatim(String format, byte[] text) {
-        if (!resp3) {
+        if (!resp3()) {
             bulk(text);
             return;
         }
@@ -633,7 +640,7 @@ public final class ReplyWriter {
 
     /// The header of a map of `pairs` pairs; a flat array in RESP2.
     public void map(long pairs) {
-        if (resp3) {
+        if (resp3()) {
             header('%', pairs);
         } else {
             header('*', pairs * 2);
@@ -642,12 +649,12 @@ public final class ReplyWriter {
 
     /// The header of a set; an array in RESP2.
     public void set(long elements) {
-        header(resp3 ? '~' : '*', elements);
+        header(resp3() ? '~' : '*', elements);
     }
 
     /// The header of an out-of-band message; an array in RESP2.
     public void push(long elements) {
-        header(resp3 ? '>' : '*', elements);
+        header(resp3() ? '>' : '*', elements);
     }
 
     /// Bytes that are already encoded as RESP.

@@ -39,6 +39,7 @@ import dev.dunlin.node.command.server.LatencyCommands;
 import dev.dunlin.node.command.server.MemoryCommands;
 import dev.dunlin.node.command.server.ModuleCommands;
 import dev.dunlin.node.command.server.PersistenceCommands;
+import dev.dunlin.node.command.server.ReceiptCommands;
 import dev.dunlin.node.command.server.ServerCommands;
 import dev.dunlin.node.command.server.SetAsideCommands;
 import dev.dunlin.node.command.server.ShutdownCommands;
@@ -104,6 +105,7 @@ public final class Families {
                 ServerCommands.table(),
                 PersistenceCommands.table(),
                 SetAsideCommands.table(),
+                ReceiptCommands.table(),
                 AppendOnlyCommands.table(),
                 WaitCommands.table(),
                 ShutdownCommands.table(),

@@ -72,6 +72,7 @@ final class NodeDuties {
                 .add("clients' memory", parts.clientMemory::tick)
                 .add("clients that wait for memory", parts.connections.pressure()::tick)
                 .add("expiry", parts.expiryAndReclaim::tick)
+                .add("receipts", () -> parts.keyspace.receipts().expire(parts.loop.unixMs()))
                 .add("key sizes", parts.context.keySizes()::tick)
                 .add("the audit log", () -> parts.auditLog.tick(parts.loop.steadyMs()))
                 .add("health", this::reportHealth);

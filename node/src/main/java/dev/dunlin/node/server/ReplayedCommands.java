@@ -2,6 +2,7 @@
 package dev.dunlin.node.server;
 
 import dev.dunlin.base.UserData;
+import dev.dunlin.base.receipt.ReceiptRules;
 import dev.dunlin.formats.aof.CommandBlock;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.replication.RedisJsonMark;
@@ -69,6 +70,8 @@ final class ReplayedCommands implements CommandReplay {
     /// because such a write has had another result here.
     private boolean refusesFailures;
 
+    private boolean lacksReceipts;
+
     private boolean hasForeignJson;
 
     /// The message for the first failed write, or null.
@@ -104,6 +107,7 @@ final class ReplayedCommands implements CommandReplay {
 
     @Override
     public void ofOtherServer() {
+        lacksReceipts = true;
         refusesFailures =
                 !runner.context().services().settings().get(Directives.AOF_LOAD_FAILED_JSON);
     }
@@ -120,6 +124,12 @@ final class ReplayedCommands implements CommandReplay {
 
     @Override
     public @Nullable String run(CommandBlock block, long unixMs, String file) {
+        if (lacksReceipts) {
+            runner.context()
+                    .keyspace()
+                    .receipts()
+                    .raiseHorizon(ReceiptRules.horizonWithoutReceipts(unixMs));
+        }
         log.mute(true);
         try {
             while (block.nextCommand()) {

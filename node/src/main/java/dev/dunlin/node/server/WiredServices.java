@@ -294,6 +294,11 @@ final class WiredServices implements NodeServices {
     }
 
     @Override
+    public boolean isOverMemoryLimit() {
+        return !parts.memoryLimit.makeRoom();
+    }
+
+    @Override
     public HeldSlots heldSlots() {
         return parts.heldSlots;
     }

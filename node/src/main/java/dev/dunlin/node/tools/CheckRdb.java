@@ -3,6 +3,7 @@ package dev.dunlin.node.tools;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.base.receipt.Receipt;
 import dev.dunlin.base.text.Escapes;
 import dev.dunlin.formats.rdb.RdbFormatException;
 import dev.dunlin.formats.rdb.RdbLimits;
@@ -152,6 +153,7 @@ public final class CheckRdb {
 
     private void note(RdbReader reader, RdbRecord record) {
         switch (record) {
+            case RdbRecord.Aux(String name, String _) when name.equals(Receipt.FIELD) -> {}
             case RdbRecord.Aux(String name, String value) ->
                     say(
                             reader.offset(),

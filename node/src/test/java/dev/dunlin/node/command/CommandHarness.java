@@ -184,6 +184,16 @@ public class CommandHarness implements AutoCloseable, NodeServices {
     }
 
     @Override
+    public boolean isOverMemoryLimit() {
+        return false;
+    }
+
+    @Override
+    public boolean replicasKeepReceipts() {
+        return true;
+    }
+
+    @Override
     public boolean hasRoomForStandby() {
         return true;
     }

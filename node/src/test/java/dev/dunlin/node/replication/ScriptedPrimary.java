@@ -36,7 +36,7 @@ public final class ScriptedPrimary implements AutoCloseable {
         connection.send("+PONG\r\n");
         connection.expect("REPLCONF listening-port 0");
         connection.expect(
-                "REPLCONF capa eof capa psync2 capa dunlin-field-times capa dunlin-rdb-14 version 9.0.0"
+                "REPLCONF capa eof capa psync2 capa dunlin-field-times capa dunlin-rdb-14 capa dunlin-receipts version 9.0.0"
                         + " dunlin-json yes");
         connection.send("+OK\r\n+OK\r\n");
         return connection;

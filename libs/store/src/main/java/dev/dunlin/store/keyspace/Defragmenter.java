@@ -131,8 +131,9 @@ public final class Defragmenter {
                 if (advance(large)) {
                     waiting.remove();
                 }
-            } else if (database < keyspace.databases()) {
-                advance(keyspace.database(database));
+            } else if (database < keyspace.databases()
+                    || (database == keyspace.databases() && keyspace.receipts().size() > 0)) {
+                advance(keyspace.databaseOrReceipts(database));
             } else {
                 end();
             }
@@ -181,7 +182,7 @@ public final class Defragmenter {
         long hitsBefore = hits();
         int moved = ref;
         if (allocator.isLeaving(ref)) {
-            moved = keyspace.database(database).moveEntry(ref);
+            moved = keyspace.databaseOrReceipts(database).moveEntry(ref);
             entryMoves++;
         }
         long entry = allocator.address(moved);

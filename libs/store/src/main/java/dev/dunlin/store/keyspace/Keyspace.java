@@ -37,6 +37,8 @@ public final class Keyspace implements AutoCloseable {
     private final ExpiryHeap fieldHeaps;
     private final Database[] databases;
     private final Database drafts;
+    private final Database receiptEntries;
+    private final Receipts receipts;
     private final List<Integer> scratch = new ArrayList<>();
     private final List<Runnable> closers = new ArrayList<>();
     private final ScratchRegion outputScratch = new ScratchRegion(1L << 31);
@@ -83,6 +85,8 @@ public final class Keyspace implements AutoCloseable {
         this.fieldHeaps = new ExpiryHeap(allocator, new ElementTimes(allocator));
         this.feed = new FeedData(slots > 1);
         this.drafts = new Database(0, this, 1);
+        this.receiptEntries = new Database(databases, this, slots + 1);
+        this.receipts = new Receipts(this, receiptEntries);
         this.databases = new Database[databases];
         for (int i = 0; i < databases; i++) {
             this.databases[i] = new Database(i, this, slots);
@@ -167,6 +171,15 @@ public final class Keyspace implements AutoCloseable {
         return databases[number];
     }
 
+    /// {@return the database of this number, or for [#databases] the one with the entries of the [#receipts]}
+    public Database databaseOrReceipts(int number) {
+        return number == databases.length ? receiptEntries : databases[number];
+    }
+
+    public Receipts receipts() {
+        return receipts;
+    }
+
     /// {@return where values are built before they are added to a database} It has one slot, and no
     /// client, snapshot or upkeep looks at it.
     public Database drafts() {
@@ -224,14 +237,14 @@ public final class Keyspace implements AutoCloseable {
         return kept.bytes() + chains.leftBytes() + keptEntryBytes + streamCuts.keptBytes();
     }
 
-    /// {@return a number that rises when a change to a key or a function library begins} Drafts, access statistics and moves
+    /// {@return a number that rises when a change to a key or a function library begins} Drafts, receipts, access statistics and moves
     /// within memory do not count. A change may leave the value as it was.
     public long changes() {
         return changes + libraries.changes();
     }
 
     void countChange(Database database) {
-        if (database != drafts) {
+        if (database != drafts && database != receiptEntries) {
             changes++;
         }
     }
@@ -264,6 +277,7 @@ public final class Keyspace implements AutoCloseable {
         for (Database database : databases) {
             database.clear();
         }
+        receipts.clear();
         moving.clear();
         openSlots.clear();
         feed.state(FeedState.OFF);

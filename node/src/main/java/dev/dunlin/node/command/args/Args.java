@@ -31,6 +31,7 @@ public final class Args implements Requests.Binder, Texts {
     private int[] lengths = new int[0];
     private int offset;
     private int count;
+    private int prefixWords;
 
     /// The argument whose hash and slot are known, or -1.
     private int knownKey = -1;
@@ -51,7 +52,19 @@ public final class Args implements Requests.Binder, Texts {
         lengths = argumentLengths;
         offset = first;
         count = arguments;
+        prefixWords = 0;
         knownKey = -1;
+    }
+
+    /// Switches to the command that follows an [OncePrefix]. The words of the prefix get negative positions.
+    void skipPrefix(int words) {
+        bindFrom(this, words);
+        prefixWords = words;
+    }
+
+    /// {@return how many words of an [OncePrefix] precede the command's name}
+    public int prefixWords() {
+        return prefixWords;
     }
 
     /// Switches to the command that `other` holds. Afterwards `other` may be bound to another one.

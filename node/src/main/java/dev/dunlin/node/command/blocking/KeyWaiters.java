@@ -91,6 +91,17 @@ public final class KeyWaiters {
 
         /// {@return the error that ends the wait, such as a redirect to another node, or null if the client may stay}
         @Nullable RespError endOfWait(Client client, Command command, Args args);
+
+        /// {@return the reply if the client's request has an id, and another copy of it has ended; else null}
+        @Nullable Consumer<ReplyWriter> answerOfReceipt(Client client);
+
+        /// Stores the receipt of a request with an id whose wait has timed out, if the node may write now.
+        void timedOut(
+                Client client,
+                Command command,
+                Args args,
+                Consumer<ReplyWriter> timedOut,
+                ReplyWriter scratch);
     }
 
     /// What the clients of one queue have in common.
@@ -270,8 +281,29 @@ public final class KeyWaiters {
         client.block(waiter);
         retryAfter(waiter, wish.retryMs);
         if (wish.timeoutMs > 0) {
-            waiter.timer = services.after(wish.timeoutMs, () -> waiter.end(waiter.wish.timedOut));
+            waiter.timer = services.after(wish.timeoutMs, () -> timeOut(waiter));
         }
+    }
+
+    private void timeOut(Waiter waiter) {
+        Client client = waiter.client;
+        if (endedByReceipt(waiter)) {
+            return;
+        }
+        if (client.requestId() != null) {
+            waiter.command.bindTo(args);
+            reply.begin(client.resp3());
+            engine().timedOut(client, waiter.command.command(), args, waiter.wish.timedOut, reply);
+        }
+        waiter.end(waiter.wish.timedOut);
+    }
+
+    private boolean endedByReceipt(Waiter waiter) {
+        Consumer<ReplyWriter> answer = engine().answerOfReceipt(waiter.client);
+        if (answer != null) {
+            waiter.end(answer);
+        }
+        return answer != null;
     }
 
     /// Treats the waiter's first key as changed after a time. The command runs again after the next command of any client, or at the next tick.
@@ -421,7 +453,7 @@ public final class KeyWaiters {
 
     /// Called at each tick. Serves the clients whose keys have changed without a command, because they have expired, and those that have
     /// lacked room for their reply. Redirects those whose slots this node does not serve any more, and refuses those that have lost the ACL
-    /// permission.
+    /// permission. Answers the repeats of requests that have ended on another connection.
     public void check(long unixMs) {
         servePostponed(unixMs);
         if (hasReady()) {
@@ -437,6 +469,8 @@ public final class KeyWaiters {
             RespError refusal = engine().endOfWait(waiter.client, waiter.command.command(), args);
             if (refusal != null) {
                 waiter.end(out -> out.error(refusal));
+            } else {
+                var _ = endedByReceipt(waiter);
             }
         }
     }

@@ -8,9 +8,11 @@ import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.log.ReceiptLog;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.MigratingSlots;
 import dev.dunlin.store.keyspace.OpenSlots;
+import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
 /// Applies what a primary logs about its slot migrations, in the replication stream or in an append-only file. A replica needs it
@@ -27,7 +29,17 @@ final class PrimaryNotices {
     private PrimaryNotices() {}
 
     /// `REPLCONF capa text` of a Dunlin primary.
-    static void capability(CommandContext ctx, String text) {
+    static void capability(CommandContext ctx, byte[] mark) {
+        try {
+            if (!ReceiptLog.apply(ctx.keyspace().receipts(), mark)) {
+                textMark(ctx, new String(mark, StandardCharsets.UTF_8));
+            }
+        } catch (IllegalArgumentException e) {
+            throw new CommandException(RespError.SYNTAX);
+        }
+    }
+
+    private static void textMark(CommandContext ctx, String text) {
         if (text.startsWith(MOVING_SLOTS)) {
             change(ctx, moving -> moving.read(text.substring(MOVING_SLOTS.length())));
         } else if (text.startsWith(OPEN_SLOTS)) {
@@ -40,13 +52,9 @@ final class PrimaryNotices {
 
     private static void feedMark(CommandContext ctx, String mark) {
         int colon = mark.indexOf(':');
-        try {
-            ctx.keyspace()
-                    .feed()
-                    .read(mark.substring(0, Math.max(0, colon)), mark.substring(colon + 1));
-        } catch (IllegalArgumentException e) {
-            throw new CommandException(RespError.SYNTAX);
-        }
+        ctx.keyspace()
+                .feed()
+                .read(mark.substring(0, Math.max(0, colon)), mark.substring(colon + 1));
     }
 
     /// CLUSTER SETSLOT of a Valkey primary. The slot's new owner becomes known over the cluster bus.

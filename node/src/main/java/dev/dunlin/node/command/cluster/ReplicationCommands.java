@@ -90,7 +90,7 @@ public final class ReplicationCommands {
         }
         if (ctx.client().fromPrimary()) {
             if (args.count() == 3) {
-                PrimaryNotices.capability(ctx, args.text(2));
+                PrimaryNotices.capability(ctx, args.copy(2));
             }
             return;
         }

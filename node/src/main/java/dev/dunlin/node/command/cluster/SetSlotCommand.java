@@ -28,6 +28,10 @@ final class SetSlotCommand {
             RespError.of(
                     "ERR A standby cluster migrates only whole slots; use clusterctl or CLUSTER MIGRATESLOTS");
 
+    private static final RespError HAS_OWN_IDS =
+            RespError.of(
+                    "ERR The slot has receipts of ONCE ID, which migrate only with the whole slot; use clusterctl or CLUSTER MIGRATESLOTS, or forget them with RECEIPTS FLUSH");
+
     private SetSlotCommand() {}
 
     static void setSlot(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -50,6 +54,11 @@ final class SetSlotCommand {
         int end = args.is(3, "stable") ? 4 : 5;
         CommandException.check(args.count() >= end, INVALID);
         long timeoutMs = args.count() == end ? -1 : timeoutMs(args, end);
+        CommandException.check(
+                isLossless
+                        || !args.is(3, "migrating")
+                        || !ctx.keyspace().receipts().hasOwnIds(slot),
+                HAS_OWN_IDS);
         CommandResult result = member.execute(command(ctx, args, slot));
         if (result.equals(CommandResult.ONLY_WHOLE_SLOTS) && member.isPrimary()) {
             LosslessSetSlot.run(ctx, args, slot, reply);

@@ -8,6 +8,7 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedTransfer;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.StandbyPosition;
+import dev.dunlin.base.receipt.Receipt;
 import dev.dunlin.base.text.Phrase;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeView;
@@ -22,6 +23,7 @@ import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// CLUSTER MIGRATESLOTS, GETSLOTMIGRATIONS and CANCELSLOTMIGRATIONS of Valkey 9, and SYNCSLOTS, by
@@ -239,6 +241,7 @@ final class SlotMigrationCommands {
 
     /// `SYNCSLOTS IMPORT SOURCE id TARGET id NAME name SLOTSRANGE first last ...`, then `PREPARE [POLL]`, then `TAKE`, with the id of the migration in lossless mode.
     /// While its change feed is on, the source also sends `FEED` before `IMPORT`, and `HANDOVER handover pairing position` before `TAKE`.
+    /// After `IMPORT`, it sends `RECEIPTS horizon [receipt ...]` at least once, which is answered with 1.
     /// A target sends `SYNCSLOTS EXPORT name id first last ...` to make the source begin.
     static void syncSlots(CommandContext ctx, Args args, ReplyWriter reply) {
         if (ctx.client().fromPrimary()) {
@@ -271,6 +274,8 @@ final class SlotMigrationCommands {
                             FeedCommands.parsed(args, 4, Pairing::parse),
                             FeedCommands.parsed(args, 5, StandbyPosition::parse));
             reply.ok();
+        } else if (args.is(2, "receipts") && args.count() >= 4) {
+            addReceipts(ctx, args, reply);
         } else if (args.is(2, "take") && args.count() <= 4) {
             migrations(ctx).take(ctx.client(), args.count() == 4 ? args.longAt(3) : 0);
         } else if (args.is(2, "import")
@@ -291,6 +296,24 @@ final class SlotMigrationCommands {
             throw refused("CLUSTER SYNCSLOTS subcommands are only allowed for internal clients");
         } else {
             throw new CommandException(RespError.SYNTAX);
+        }
+    }
+
+    private static void addReceipts(CommandContext ctx, Args args, ReplyWriter reply) {
+        List<Receipt> receipts;
+        try {
+            receipts =
+                    IntStream.range(4, args.count())
+                            .mapToObj(args::copy)
+                            .map(Receipt::decode)
+                            .toList();
+        } catch (IllegalArgumentException e) {
+            throw new CommandException(RespError.SYNTAX);
+        }
+        if (migrations(ctx).addReceipts(ctx.client(), args.longAt(3), receipts)) {
+            reply.integer(1);
+        } else {
+            ctx.runner().runAgain(() -> {});
         }
     }
 

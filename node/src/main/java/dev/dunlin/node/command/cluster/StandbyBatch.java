@@ -73,8 +73,7 @@ final class StandbyBatch {
                                     .within(data.state().handedOver())
                                     .replacing(slots, next.within(batch.failed.complement())));
                     ctx.runner()
-                            .logInside(
-                                    ChangeFeed.mark(FeedMarks.POSITION, data.position().encode()));
+                            .logMark(ChangeFeed.mark(FeedMarks.POSITION, data.position().encode()));
                 });
         ctx.effects().none();
         if (batch.failed.isEmpty()) {

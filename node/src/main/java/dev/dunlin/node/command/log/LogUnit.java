@@ -16,6 +16,7 @@ public final class LogUnit {
     private byte @Nullable [][] heldCommand;
     private int heldDatabase;
     private int count;
+    private boolean expectsMore;
 
     /// @param heldArgs used only by this class
     public LogUnit(WriteLog log, Args heldArgs) {
@@ -46,10 +47,25 @@ public final class LogUnit {
             log.append(database, args);
         }
         count++;
+        if (expectsMore && count == 1) {
+            openUnit();
+            count++;
+        }
+    }
+
+    /// Says that the last effect may come after the arguments of the others are gone, so that none is held back. It holds until [#end].
+    public void expectMore() {
+        expectsMore = true;
+    }
+
+    /// {@return whether [#expectMore] has been called}
+    public boolean expectsMore() {
+        return expectsMore;
     }
 
     /// Finishes the unit.
     public void end() {
+        expectsMore = false;
         if (count == 0) {
             return;
         }

@@ -13,6 +13,7 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.command.args.OncePrefix;
 import dev.dunlin.node.command.docs.CommandDescriptions;
 import dev.dunlin.node.command.docs.CommandDocs;
 import dev.dunlin.node.command.docs.CommandRows;
@@ -213,6 +214,10 @@ public final class CommandCommands {
     private static KeysOfCommand keys(CommandContext ctx, Args args) {
         Args inner = ctx.spareArgs();
         inner.bindFrom(args, 2);
+        int first =
+                inner.is(0, OncePrefix.NAME) && OncePrefix.skip(inner)
+                        ? 2 + inner.prefixWords()
+                        : 2;
         Command command = ctx.services().commands().find(inner);
         if (command == null) {
             throw new CommandException(NO_SUCH_COMMAND);
@@ -227,7 +232,7 @@ public final class CommandCommands {
         command.forEachKey(
                 inner,
                 (key, flags) -> {
-                    found.positions.add(key + 2);
+                    found.positions.add(key + first);
                     found.flags.add(flags);
                 });
         if (found.positions.isEmpty() && !command.has(Flag.NO_MANDATORY_KEYS)) {

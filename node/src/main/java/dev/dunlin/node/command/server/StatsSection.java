@@ -60,6 +60,7 @@ final class StatsSection {
         ctx.access().log().writeInfo(text);
         text.field("audit_records_dropped", services.auditLog().dropped())
                 .field("cross_slot_commands", stats.crossSlotCommands)
+                .field("repeated_requests", stats.repeatedRequests)
                 .field("internal_errors", stats.internalErrors);
     }
 }

@@ -199,6 +199,14 @@ public interface NodeServices {
     /// {@return whether a standby has memory for more writes of its source}
     boolean hasRoomForStandby();
 
+    /// {@return whether the data takes more than the node allows, although it has evicted what it may}
+    boolean isOverMemoryLimit();
+
+    /// {@return false if a replica that could take over is attached, and would lose the receipts}
+    default boolean replicasKeepReceipts() {
+        return replication().asPrimary().replicasKeepReceipts();
+    }
+
     HeldSlots heldSlots();
 
     NodeRecords records();

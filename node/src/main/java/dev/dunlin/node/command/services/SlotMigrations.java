@@ -7,6 +7,7 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedTransfer;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.StandbyPosition;
+import dev.dunlin.base.receipt.Receipt;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.session.Client;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -92,6 +93,12 @@ public interface SlotMigrations {
     ///
     /// @throws CommandException when that is not possible. The migration has failed then
     void handOver(Client client, FeedTransfer handover, Pairing ofSource, StandbyPosition position);
+
+    /// Stores receipts of the slots that `client` sends, and the horizon of its node.
+    ///
+    /// @return false if the command must wait, because this node is paused
+    /// @throws CommandException when `client` sends no slots, or there is no memory
+    boolean addReceipts(Client client, long horizonMs, List<Receipt> receipts);
 
     /// Takes the slots that `client` has sent, and answers.
     ///

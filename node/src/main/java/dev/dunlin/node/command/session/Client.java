@@ -4,6 +4,7 @@ package dev.dunlin.node.command.session;
 import dev.dunlin.base.Invariant;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.receipt.RequestId;
 import dev.dunlin.node.acl.User;
 import dev.dunlin.node.cluster.ClientPorts;
 import dev.dunlin.node.cluster.ClusterMember;
@@ -59,6 +60,7 @@ public final class Client {
     private SlotSet copying = SlotSet.EMPTY;
     private boolean copiesExpired;
     private @Nullable UnfinishedWork unfinished;
+    private @Nullable RequestId requestId;
     private boolean closeAfterReply;
     private boolean dismissed;
     private boolean writer;
@@ -346,7 +348,17 @@ public final class Client {
     public void commandEnded() {
         skipsThisReply = skipsNextReply;
         skipsNextReply = false;
+        requestId = null;
         closeUnfinished();
+    }
+
+    /// {@return the id of its running or blocked command, if that needs a receipt}
+    public @Nullable RequestId requestId() {
+        return requestId;
+    }
+
+    public void requestId(RequestId id) {
+        requestId = id;
     }
 
     /// {@return what its running command has done in earlier turns of the loop, or null}

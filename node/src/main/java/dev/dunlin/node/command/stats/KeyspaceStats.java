@@ -71,6 +71,9 @@ public final class KeyspaceStats {
     /// Commands, scripts and transactions that have used keys of several slots in a cluster with one shard.
     public long crossSlotCommands;
 
+    /// Requests with an id that were answered from their receipts.
+    public long repeatedRequests;
+
     public long connectionsReceived;
     public long connectionsRejected;
     public long bytesReceived;
@@ -147,6 +150,7 @@ public final class KeyspaceStats {
         defragSinceNs = 0;
         commandsProcessed = 0;
         crossSlotCommands = 0;
+        repeatedRequests = 0;
         connectionsReceived = 0;
         connectionsRejected = 0;
         bytesReceived = 0;

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.base.feed.FeedMarks;
 import dev.dunlin.base.file.DataFiles;
+import dev.dunlin.base.receipt.Receipt;
 import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.rdb.DumpPayload;
 import dev.dunlin.formats.rdb.LongString;
@@ -44,7 +45,13 @@ public final class BaseText {
 
     /// The fields of a file that a mark in the log can set too.
     private static final Set<String> OF_DATA_SET =
-            Set.of(MigratingSlots.NAME, OpenSlots.NAME, FeedMarks.STATE, FeedMarks.POSITION);
+            Set.of(
+                    MigratingSlots.NAME,
+                    OpenSlots.NAME,
+                    FeedMarks.STATE,
+                    FeedMarks.POSITION,
+                    Receipt.FIELD,
+                    Receipt.HORIZON_FIELD);
 
     private final Path rdb;
     private final OutputStream out;
@@ -89,8 +96,11 @@ public final class BaseText {
                 case RdbRecord.End _ -> {
                     return true;
                 }
+                case RdbRecord.Aux(String name, String value)
+                        when name.equals(Receipt.HORIZON_FIELD) && value.equals("0") -> {}
                 case RdbRecord.Aux(String name, String value) when OF_DATA_SET.contains(name) ->
-                        commands.command("REPLCONF", "capa", name + ":" + value);
+                        commands.command(
+                                "REPLCONF", "capa", (name + ":" + value).getBytes(ISO_8859_1));
                 case RdbRecord.Aux _, RdbRecord.ResizeDb _, RdbRecord.ModuleAux _ -> {}
             }
         }

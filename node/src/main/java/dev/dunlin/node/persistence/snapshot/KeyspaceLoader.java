@@ -2,6 +2,8 @@
 package dev.dunlin.node.persistence.snapshot;
 
 import dev.dunlin.base.feed.FeedMarks;
+import dev.dunlin.base.receipt.Receipt;
+import dev.dunlin.base.receipt.ReceiptRules;
 import dev.dunlin.formats.codec.IntegerText;
 import dev.dunlin.formats.rdb.LoadBatch;
 import dev.dunlin.formats.rdb.LoadStep;
@@ -26,7 +28,9 @@ import dev.dunlin.store.offheap.NativeCopy;
 import dev.dunlin.store.value.Values;
 import dev.dunlin.store.value.json.JsonException;
 import dev.dunlin.store.value.stream.StreamGroups;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -72,6 +76,11 @@ public final class KeyspaceLoader {
     private int streamDatabase;
     private long usedMemoryThen;
     private boolean ofValkey;
+
+    /// Whether the writer of the file has kept receipts, and the Unix time at which it had begun the file at the latest.
+    private boolean hasAllReceipts;
+
+    private long createdByMs;
     private StoredTime time = StoredTime.UNKNOWN;
     private long keys;
     private long keysExpired;
@@ -149,6 +158,9 @@ public final class KeyspaceLoader {
                 return problem;
             }
         }
+        if (batch.last() && !hasAllReceipts) {
+            keyspace.receipts().raiseHorizon(ReceiptRules.horizonWithoutReceipts(createdByMs));
+        }
         return null;
     }
 
@@ -171,6 +183,9 @@ public final class KeyspaceLoader {
 
     private @Nullable String apply(LoadStep step) {
         switch (step) {
+            case LoadStep.Fact(String name, String value) when name.equals(Receipt.FIELD) -> {
+                return putReceipt(value);
+            }
             case LoadStep.Fact(String name, String value) -> note(name, value);
             case LoadStep.Function(byte[] source) -> {
                 if (duplicates == Duplicates.REPLACE) {
@@ -201,6 +216,15 @@ public final class KeyspaceLoader {
         return null;
     }
 
+    private @Nullable String putReceipt(String field) {
+        try {
+            keyspace.receipts().put(Receipt.decode(field.getBytes(StandardCharsets.ISO_8859_1)));
+            return null;
+        } catch (IllegalArgumentException damaged) {
+            return damaged.getMessage();
+        }
+    }
+
     private void note(String name, String value) {
         switch (name) {
             case "repl-stream-db" -> {
@@ -218,7 +242,14 @@ public final class KeyspaceLoader {
             case OpenSlots.NAME -> keyspace.openSlots().read(value);
             case FeedMarks.STATE, FeedMarks.POSITION -> keyspace.feed().read(name, value);
             case MigratingSlots.REDIS_TASK -> keyspace.moving().readRedisTask(value, _ -> true);
-            case "ctime" -> time = StoredTime.ofCreation(value);
+            case Receipt.HORIZON_FIELD -> {
+                hasAllReceipts = true;
+                keyspace.receipts().raiseHorizon(IntegerText.parseOr(value, 0));
+            }
+            case "ctime" -> {
+                time = StoredTime.ofCreation(value);
+                createdByMs = TimeUnit.SECONDS.toMillis(IntegerText.parseOr(value, 0) + 1);
+            }
             case StoredTime.AUX -> time = StoredTime.parse(value);
             case "valkey-ver" -> ofValkey = true;
             case "used-mem" -> usedMemoryThen = Math.max(0, IntegerText.parseOr(value, -1));

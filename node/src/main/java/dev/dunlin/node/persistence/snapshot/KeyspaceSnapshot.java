@@ -3,6 +3,7 @@ package dev.dunlin.node.persistence.snapshot;
 
 import dev.dunlin.base.Invariant;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.receipt.Receipt;
 import dev.dunlin.formats.replication.SnapshotSink;
 import dev.dunlin.node.replication.sync.SnapshotSource;
 import dev.dunlin.store.keyspace.Database;
@@ -472,6 +473,10 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
             return;
         }
         Entry.mark(entry, keyspace.currentMark());
+        if (atCut == keyspace.databases()) {
+            visitReceipt(ref, early);
+            return;
+        }
         boolean skipped = isSkipped(entry);
         keysProcessed += skipped ? 0 : 1;
         long expireAtMs = oldExpiries.take(ref, entry);
@@ -522,6 +527,19 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
             file.holdEntry(atCut, ref, expireAtMs);
         } else {
             file.entry(atCut, ref, expireAtMs);
+        }
+    }
+
+    /// A snapshot of some slots has all sessions, because each also stands for its earlier requests.
+    private void visitReceipt(int ref, boolean early) {
+        if (!writing) {
+            return;
+        }
+        Receipt receipt = keyspace.receipts().read(ref);
+        if (slots == null
+                || slots.contains(receipt.slot())
+                || receipt.kind() == Receipt.Kind.SESSION) {
+            file.receipt(receipt.encode(), early);
         }
     }
 

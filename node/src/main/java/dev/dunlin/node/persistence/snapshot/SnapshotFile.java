@@ -4,6 +4,7 @@ package dev.dunlin.node.persistence.snapshot;
 import dev.dunlin.base.build.Build;
 import dev.dunlin.base.feed.FeedMarks;
 import dev.dunlin.base.feed.FeedState;
+import dev.dunlin.base.receipt.Receipt;
 import dev.dunlin.formats.rdb.RdbEncoder;
 import dev.dunlin.formats.rdb.RdbWriter;
 import dev.dunlin.node.config.Version;
@@ -85,6 +86,7 @@ final class SnapshotFile implements AutoCloseable {
             writer.aux(FeedMarks.STATE, keyspace.feed().state().encode());
             writer.aux(FeedMarks.POSITION, keyspace.feed().position().encode());
         }
+        writer.aux(Receipt.HORIZON_FIELD, keyspace.receipts().horizonMs());
         form.functions().forEach(writer::function);
     }
 
@@ -180,6 +182,17 @@ final class SnapshotFile implements AutoCloseable {
         entries.write(values, out, ref, expireAtMs);
         spill.expectValue(isLong ? out.readableBytes() : 0);
         deferred.written();
+    }
+
+    /// @param hold whether it has to wait
+    void receipt(byte[] encoded, boolean hold) {
+        boolean isLong = encoded.length > SLICE_BYTES;
+        RdbWriter.aux(values, hold ? deferred.out(isLong) : out(isLong), Receipt.FIELD, encoded);
+        if (hold) {
+            // It may have begun a chunk, in which no database is selected yet.
+            deferredDatabase = -1;
+            deferred.written();
+        }
     }
 
     void holdHead(LargeValue value, long entry, long expireAtMs) {

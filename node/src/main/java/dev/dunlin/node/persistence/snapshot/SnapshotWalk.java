@@ -7,7 +7,7 @@ import java.util.ArrayDeque;
 import java.util.function.IntConsumer;
 
 /// The walk of a snapshot through all tables of the keyspace, one chain at a time. It visits the databases in the order that they
-/// had at the cut; slots that are dropped meanwhile are visited first.
+/// had at the cut, and then the receipts; slots that are dropped meanwhile are visited first.
 ///
 /// It uses the tables' scan cursors, so tables may grow and shrink between two steps, and entries may be visited twice.
 ///
@@ -39,7 +39,7 @@ final class SnapshotWalk {
     SnapshotWalk(Keyspace keyspace, Visitor visitor) {
         this.keyspace = keyspace;
         this.visitor = visitor;
-        this.numberAtCut = new int[keyspace.databases()];
+        this.numberAtCut = new int[keyspace.databases() + 1];
         for (int i = 0; i < numberAtCut.length; i++) {
             numberAtCut[i] = i;
         }
@@ -93,7 +93,11 @@ final class SnapshotWalk {
             }
             return;
         }
-        Database at = keyspace.database(numberNow(database));
+        Database at = keyspace.databaseOrReceipts(numberNow(database));
+        if (database == keyspace.databases() && at.size() == 0) {
+            database++;
+            return;
+        }
         visiting = database;
         cursor = at.slotSize(slot) > 0 ? at.scan(slot, cursor, visitEntry) : 0;
         if (cursor == 0 && ++slot == at.slots()) {

@@ -102,6 +102,11 @@ public final class PrimaryRole {
         return feeds.announcedFormat();
     }
 
+    /// {@return whether all attached replicas that could take over keep receipts}
+    public boolean replicasKeepReceipts() {
+        return feeds.allKeepReceipts(acks().replicas());
+    }
+
     /// {@return whether a Valkey replica is attached}
     public boolean feedsValkey() {
         return feeds.feedsValkey();

@@ -126,6 +126,12 @@ public final class ReplicaFeeds implements PrimaryFeed.Owner {
         return false;
     }
 
+    boolean allKeepReceipts(List<ReplicaProgress> replicas) {
+        return feeds.stream()
+                .noneMatch(feed ->
+                        feed.options().losesReceipts() && replicas.contains(feed.progress()));
+    }
+
     /// See [PrimaryRole#keepWriteFromValkey].
     void keepWriteFromValkey() {
         valkeyBacklog.onUnsafeWrite(state.log().offset());

@@ -263,6 +263,8 @@ public final class PsyncHandshake {
                         ReplicaOptions.FIELD_TIMES,
                         "capa",
                         ReplicaOptions.RDB_14,
+                        "capa",
+                        ReplicaOptions.RECEIPTS,
                         "version",
                         VALKEY_VERSION,
                         ReplicaOptions.JSON,

@@ -19,6 +19,9 @@ public final class ReplicaOptions {
     /// Dunlin announces that it reads [DataFormat#REDIS_8_8]. Redis 8.8 announces nothing that 8.0 does not.
     static final String RDB_14 = "dunlin-rdb-14";
 
+    /// Dunlin announces that it keeps the receipts of requests with ids.
+    static final String RECEIPTS = "dunlin-receipts";
+
     /// Capability of Redis since 8.0, which tells its version.
     private static final String RDB_CHANNEL = "rdb-channel-repl";
 
@@ -41,6 +44,7 @@ public final class ReplicaOptions {
     private boolean dunlin;
     private boolean redisTypes;
     private boolean readsRdb14;
+    private boolean keepsReceipts;
     private boolean follower;
     private int valkeyVersion;
     private boolean inCluster;
@@ -83,6 +87,7 @@ public final class ReplicaOptions {
                 psync2 |= value.equalsIgnoreCase("psync2");
                 dunlin |= value.equalsIgnoreCase(FIELD_TIMES);
                 readsRdb14 |= value.equalsIgnoreCase(RDB_14);
+                keepsReceipts |= value.equalsIgnoreCase(RECEIPTS);
                 follower |= value.equalsIgnoreCase(FeedMarks.FOLLOWER);
                 redisTypes |=
                         value.equalsIgnoreCase(FIELD_TIMES) || value.equalsIgnoreCase(RDB_CHANNEL);
@@ -209,6 +214,11 @@ public final class ReplicaOptions {
     /// {@return whether it reads the change feed} Writes never wait for it, and it asks for snapshots separately.
     public boolean isFollower() {
         return follower;
+    }
+
+    /// {@return whether it is a server that does not keep receipts} Tools announce no port.
+    public boolean losesReceipts() {
+        return !keepsReceipts && isServer() && listeningPort != 0;
     }
 
     /// {@return whether it is a Dunlin node, of any release}

@@ -69,7 +69,7 @@ class PsyncHandshakeTest {
                         "> PING",
                         "< +PONG",
                         "> REPLCONF listening-port 7001",
-                        "> REPLCONF capa eof capa psync2 capa dunlin-field-times capa dunlin-rdb-14 version 9.0.0"
+                        "> REPLCONF capa eof capa psync2 capa dunlin-field-times capa dunlin-rdb-14 capa dunlin-receipts version 9.0.0"
                                 + " dunlin-json yes",
                         "< +OK",
                         "< +OK",
@@ -111,7 +111,7 @@ class PsyncHandshakeTest {
                         "> AUTH u p",
                         "> REPLCONF listening-port 7001",
                         "> REPLCONF ip-address 10.0.0.1",
-                        "> REPLCONF capa eof capa psync2 capa dunlin-field-times capa dunlin-rdb-14 version 9.0.0"
+                        "> REPLCONF capa eof capa psync2 capa dunlin-field-times capa dunlin-rdb-14 capa dunlin-receipts version 9.0.0"
                                 + " dunlin-json yes",
                         "< +OK",
                         "< -ERR Unrecognized REPLCONF option: listening-port",
@@ -148,7 +148,7 @@ class PsyncHandshakeTest {
         for (String fine : List.of("-NOPERM x", "-ERR operation not permitted", "+whatever")) {
             assertThat(talk(handshake(PLAIN, PsyncRequest.NOTHING), fine))
                     .endsWith(
-                            "> REPLCONF capa eof capa psync2 capa dunlin-field-times capa dunlin-rdb-14 version 9.0.0"
+                            "> REPLCONF capa eof capa psync2 capa dunlin-field-times capa dunlin-rdb-14 capa dunlin-receipts version 9.0.0"
                                     + " dunlin-json yes");
         }
     }

@@ -26,7 +26,7 @@ class ObservationTest {
     private static final List<String> LATER_FIELDS =
             List.of(
                     Words.of(
-                            "dunlin_commit primary_port_clients replica_port_clients sentinel_port_clients cross_slot_commands internal_errors audit_records_dropped total_blocking_keys total_blocking_keys_on_nokey"
+                            "dunlin_commit primary_port_clients replica_port_clients sentinel_port_clients cross_slot_commands repeated_requests mem_receipts receipts internal_errors audit_records_dropped total_blocking_keys total_blocking_keys_on_nokey"
                                     + " eventloop_cycles eventloop_duration_sum eventloop_duration_cmd_sum instantaneous_eventloop_cycles_per_sec"
                                     + " instantaneous_eventloop_duration_usec acl_access_denied_auth acl_access_denied_cmd acl_access_denied_key"
                                     + " acl_access_denied_channel acl_access_denied_db listener0 pubsub_clients watching_clients"
