@@ -24,6 +24,7 @@
     <module>clusterbus</module>
     <module>node</module>
     <module>sdk/test</module>
+    <module>sdk/lettuce</module>
     <module>controlplane</module>
     <module>libs/backup</module>
     <module>cli</module>

@@ -50,6 +50,11 @@
       </dependency>
       <dependency>
         <groupId>dev.dunlin</groupId>
+        <artifactId>dunlin-lettuce</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.dunlin</groupId>
         <artifactId>dunlin-lua</artifactId>
         <version>${project.version}</version>
       </dependency>
