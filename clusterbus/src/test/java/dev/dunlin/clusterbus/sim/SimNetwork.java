@@ -40,6 +40,9 @@ final class SimNetwork {
     /// Which messages about records are lost, by sender and receiver, while all others arrive. A link with a full buffer does that.
     RecordLoss losesRecords = (_, _, _) -> false;
 
+    /// The nodes that accept connections, and drop all bus messages that arrive. Replication still works.
+    final BitSet deaf = new BitSet();
+
     /// Chance per million that a sent message breaks its connection.
     int breaksPerMillion;
 
@@ -65,6 +68,7 @@ final class SimNetwork {
 
     void healAll() {
         losesRecords = (_, _, _) -> false;
+        deaf.clear();
         cuts.forEach(BitSet::clear);
         flush();
     }
@@ -176,6 +180,9 @@ final class SimNetwork {
             if (!held.isEmpty() || isHeld()) {
                 held.add(item);
             } else if (item instanceof BusMessage message) {
+                if (deaf.get(to.index)) {
+                    return;
+                }
                 if (connection.endOpen(to)) {
                     LinkCodec back = connection.streamFrom(to).codec;
                     if (back != null) {

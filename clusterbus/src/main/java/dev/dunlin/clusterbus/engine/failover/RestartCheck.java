@@ -6,6 +6,7 @@ import dev.dunlin.clusterbus.engine.Effect;
 import dev.dunlin.clusterbus.engine.links.HeaderComposer;
 import dev.dunlin.clusterbus.engine.links.Heartbeats;
 import dev.dunlin.clusterbus.engine.liveness.WriteLease;
+import dev.dunlin.clusterbus.engine.lossless.DeafFailover;
 import dev.dunlin.clusterbus.engine.lossless.DiskFailover;
 import dev.dunlin.clusterbus.engine.lossless.Terms;
 import dev.dunlin.clusterbus.engine.state.Core;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// In lossless mode the primary must also win a term, and so must one that has lost its term. It compares its data only with
 /// members of the in-sync set, to avoid a full sync. If it is not a member itself, it declares itself failed. So does one whose
-/// disk is stuck; see [DiskFailover].
+/// disk is stuck ([DiskFailover]), or that hears nobody ([DeafFailover]).
 ///
 /// Legal transitions: `recovering -> primary` when no replica is ahead; `recovering -> replica` by
 /// losing its slots.
@@ -46,6 +47,7 @@ public final class RestartCheck {
     private final WriteLease lease;
     private final Terms terms;
     private final DiskFailover diskFailover;
+    private final DeafFailover deafFailover;
 
     /// When this node last was a replica, held a term, or needed none.
     private long settledMs;
@@ -68,6 +70,7 @@ public final class RestartCheck {
         this.lease = lease;
         this.terms = terms;
         this.diskFailover = new DiskFailover(core, terms, lease);
+        this.deafFailover = new DeafFailover(core, terms, lease);
         this.settledMs = core.nowMs;
         this.loggedMs = core.nowMs;
         core.recovering =
@@ -76,7 +79,7 @@ public final class RestartCheck {
 
     /// Does what is due. Called at the end of every step of the engine.
     public void step() {
-        if (diskFailover.step()) {
+        if (diskFailover.step() || deafFailover.step()) {
             begin();
         }
         beginIfTermIsLost();
@@ -91,7 +94,7 @@ public final class RestartCheck {
             resume();
             return;
         }
-        if (diskFailover.isUnderWay()) {
+        if (hasGivenUpTerm()) {
             core.steppingDown = true;
             stepDown(null, false);
             return;
@@ -106,6 +109,10 @@ public final class RestartCheck {
         if (core.isFullStep()) {
             compareWithPeers();
         }
+    }
+
+    private boolean hasGivenUpTerm() {
+        return diskFailover.isUnderWay() || deafFailover.isUnderWay();
     }
 
     private void compareWithPeers() {
@@ -218,7 +225,7 @@ public final class RestartCheck {
         if (core.nowMs < declareMs || (!declared && linkedVoters() < core.voters.quorum())) {
             return;
         }
-        if ((!declared || isLogDue()) && !diskFailover.isUnderWay()) {
+        if ((!declared || isLogDue()) && !hasGivenUpTerm()) {
             logStepDown(newest);
         }
         lease.doubt(WriteLease.NO_EPOCH);

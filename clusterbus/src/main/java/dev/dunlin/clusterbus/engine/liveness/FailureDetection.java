@@ -141,9 +141,9 @@ public final class FailureDetection {
     }
 
     /// What a node sends on its own link shows that it is alive, but only an answer on ours
-    /// confirms our lease.
+    /// confirms our lease, or ends its failure.
     private boolean needsAnswerOf(Node node) {
-        return lease.isAwaited() && core.voters.contains(node);
+        return node.isFailed() || (lease.isAwaited() && core.voters.contains(node));
     }
 
     private boolean pingIsDue(Node node) {
