@@ -3,6 +3,7 @@ package dev.dunlin.clusterbus.engine;
 
 import dev.dunlin.base.Invariant;
 import dev.dunlin.clusterbus.model.InSyncView;
+import dev.dunlin.clusterbus.model.Lineage;
 import dev.dunlin.clusterbus.model.Member;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import java.util.ArrayList;
@@ -252,7 +253,8 @@ public final class CommitTracker {
     }
 
     /// {@return the report for the engine} Call this about ten times a second.
-    public InSyncStatus status(long incarnation, boolean acknowledges, long logOffset, long nowMs) {
+    public InSyncStatus status(
+            long incarnation, boolean acknowledges, Lineage lineage, long logOffset, long nowMs) {
         if (leadership == null) {
             return InSyncStatus.of(incarnation, acknowledges, disk.reportedWaitMs());
         }
@@ -310,7 +312,8 @@ public final class CommitTracker {
                 near,
                 candidates,
                 disk.reportedWaitMs(),
-                lossless ? committed : NOTHING);
+                lossless ? committed : NOTHING,
+                lineage);
     }
 
     /// {@return how much of the log counts as stored at this node}

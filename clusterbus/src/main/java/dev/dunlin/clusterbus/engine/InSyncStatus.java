@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.clusterbus.model.Lineage;
 import dev.dunlin.clusterbus.model.Member;
 import java.util.List;
 
@@ -17,6 +18,7 @@ import java.util.List;
 /// @param candidates empty unless this node's disk is stuck; then the awaited replicas that have acknowledged its whole log
 /// @param diskWaitMs for how long the append-only file has made no progress; [Long#MAX_VALUE] if it cannot be written
 /// @param committedOffset up to where this primary has committed its log, or [CommitTracker#NOTHING]
+/// @param lineage that of this primary's log, at the same instant
 public record InSyncStatus(
         long incarnation,
         boolean acknowledges,
@@ -28,7 +30,8 @@ public record InSyncStatus(
         List<Member> near,
         List<Member> candidates,
         long diskWaitMs,
-        long committedOffset) {
+        long committedOffset,
+        Lineage lineage) {
 
     /// The status before the first report. No member has this incarnation.
     public static final InSyncStatus UNKNOWN = of(0, false, 0);
@@ -47,6 +50,7 @@ public record InSyncStatus(
                 none,
                 none,
                 diskWaitMs,
-                CommitTracker.NOTHING);
+                CommitTracker.NOTHING,
+                Lineage.NONE);
     }
 }

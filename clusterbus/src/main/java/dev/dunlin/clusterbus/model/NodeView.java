@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// @param lostAddress where it was before it became `noaddr`; null if it has an address, or lost it before this node started
 /// @param comparedPosition its data when it was our replica, and this node compared the two after a restart; null if it has not
 /// @param offsetIsCommitted whether it is another node, and `offset` is what it has committed as a lossless primary
+/// @param log what its last heartbeat said about its log; null if there was none
 public record NodeView(
         NodeId id,
         NodeAddress address,
@@ -54,7 +55,8 @@ public record NodeView(
         @Nullable AnnouncedSize size,
         @Nullable NodeAddress lostAddress,
         @Nullable DataPosition comparedPosition,
-        boolean offsetIsCommitted) {
+        boolean offsetIsCommitted,
+        @Nullable CommittedLog log) {
     /// {@return whether `CLUSTER NODES` calls the node connected}
     public boolean connected() {
         return flags.isMyself() || outboundSinceMs != 0;
@@ -93,6 +95,7 @@ public record NodeView(
                 size,
                 lostAddress,
                 comparedPosition,
-                offsetIsCommitted);
+                offsetIsCommitted,
+                log);
     }
 }

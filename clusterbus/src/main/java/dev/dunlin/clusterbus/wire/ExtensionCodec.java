@@ -8,6 +8,7 @@ import static dev.dunlin.clusterbus.wire.FrameLayout.EXTENSION_TYPE_AT;
 import static dev.dunlin.clusterbus.wire.FrameLayout.ID_BYTES;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.base.cluster.SlotSet;
@@ -17,6 +18,7 @@ import dev.dunlin.clusterbus.model.ClientEndpoints.PortPair;
 import dev.dunlin.clusterbus.model.ExternalAddress;
 import dev.dunlin.clusterbus.model.IdentityRecord;
 import dev.dunlin.clusterbus.model.InternalSecret;
+import dev.dunlin.clusterbus.model.Lineage;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.ReplicaOffer;
@@ -29,6 +31,7 @@ import dev.dunlin.clusterbus.wire.ext.HostnameExt;
 import dev.dunlin.clusterbus.wire.ext.HumanNodenameExt;
 import dev.dunlin.clusterbus.wire.ext.IdentityExt;
 import dev.dunlin.clusterbus.wire.ext.InternalSecretExt;
+import dev.dunlin.clusterbus.wire.ext.LineageExt;
 import dev.dunlin.clusterbus.wire.ext.LocationExt;
 import dev.dunlin.clusterbus.wire.ext.PingExtension;
 import dev.dunlin.clusterbus.wire.ext.ShardIdExt;
@@ -59,6 +62,10 @@ final class ExtensionCodec {
     private static final int IDENTITY = 0xd005;
     private static final int SIZE = 0xd006;
     private static final int CLUSTER_SUMMARY = 0xd007;
+    private static final int LINEAGE = 0xd008;
+
+    /// A replication id and an offset.
+    private static final int FORK_BYTES = ID_BYTES + Long.BYTES;
 
     /// Five ports and the relay key. The external host follows as text.
     private static final int ENDPOINTS_FIXED_BYTES = 5 * Short.BYTES + 2 * Long.BYTES;
@@ -114,6 +121,12 @@ final class ExtensionCodec {
             case IdentityExt(IdentityRecord record) ->
                     writeText(out, IDENTITY, record == null ? "" : record.text());
             case ClusterSummaryExt summary -> writeSummary(out, summary);
+            case LineageExt(Lineage lineage) -> {
+                writeType(out, LINEAGE);
+                for (LogPosition fork : lineage.forks()) {
+                    out.writeBytes(fork.history().getBytes(ISO_8859_1)).writeLong(fork.offset());
+                }
+            }
             case SizeExt(long keys) -> {
                 writeType(out, SIZE);
                 out.writeLong(keys);
@@ -157,7 +170,7 @@ final class ExtensionCodec {
                 throw new Malformed(DecodeFailure.BAD_EXTENSION);
             }
             int type = frame.getUnsignedShort(at + EXTENSION_TYPE_AT);
-            if (type <= SHARD_ID || (type >= HISTORY && type <= CLUSTER_SUMMARY)) {
+            if (type <= SHARD_ID || (type >= HISTORY && type <= LINEAGE)) {
                 PingExtension extension = readKnown(frame, at, (int) length, type);
                 if (extension == null) {
                     ignored++;
@@ -208,6 +221,7 @@ final class ExtensionCodec {
                                             frame.getLong(payload),
                                             frame.getInt(payload + Long.BYTES)))
                             : null;
+            case LINEAGE -> lineage(frame.slice(payload, payloadBytes));
             case IDENTITY -> identity(Fields.paddedText(frame, payload, payloadBytes));
             case CLUSTER_SUMMARY -> summary(frame.slice(payload, payloadBytes));
             default -> length == SHARD_ID_BYTES ? shardId(frame, payload) : null;
@@ -255,6 +269,24 @@ final class ExtensionCodec {
         var record =
                 IdentityRecord.parse(Fields.paddedText(in, textAt, in.readableBytes() - textAt));
         return record == null ? null : new ClusterSummaryExt(record, Fields.slots(in, 0), members);
+    }
+
+    private static @Nullable PingExtension lineage(ByteBuf in) {
+        if (in.readableBytes() % FORK_BYTES != 0
+                || in.readableBytes() > Lineage.FORKS_MAX * FORK_BYTES) {
+            return null;
+        }
+        List<LogPosition> forks = new ArrayList<>();
+        for (int at = 0; at < in.readableBytes(); at += FORK_BYTES) {
+            // A replication id has the form of a node id.
+            NodeId history = NodeId.parse(Fields.text(in, at, ID_BYTES));
+            long offset = in.getLong(at + ID_BYTES);
+            if (history == null || offset < 0) {
+                return null;
+            }
+            forks.add(new LogPosition(history.value(), offset));
+        }
+        return new LineageExt(new Lineage(forks));
     }
 
     private static @Nullable PingExtension forgottenNode(ByteBuf frame, int payload) {

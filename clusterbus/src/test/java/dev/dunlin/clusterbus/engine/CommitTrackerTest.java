@@ -9,6 +9,7 @@ import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.CommitTracker.Stall;
 import dev.dunlin.clusterbus.model.InSyncView;
+import dev.dunlin.clusterbus.model.Lineage;
 import dev.dunlin.clusterbus.model.Member;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import java.util.List;
@@ -65,7 +66,7 @@ class CommitTrackerTest {
     }
 
     private InSyncStatus status(long logOffset, long nowMs) {
-        return tracker.status(SELF.incarnation(), true, logOffset, nowMs);
+        return tracker.status(SELF.incarnation(), true, Lineage.NONE, logOffset, nowMs);
     }
 
     @Test

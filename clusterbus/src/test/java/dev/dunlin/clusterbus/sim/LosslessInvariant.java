@@ -43,7 +43,11 @@ final class LosslessInvariant {
     }
 
     int acknowledgedWrites(int slot) {
-        return acknowledged.getOrDefault(slot, Write.NONE).count;
+        return lastAcknowledged(slot).count;
+    }
+
+    Write lastAcknowledged(int slot) {
+        return acknowledged.getOrDefault(slot, Write.NONE);
     }
 
     /// {@return whether `primary` would tell an operator that its shard is lossless}
@@ -66,6 +70,7 @@ final class LosslessInvariant {
     /// An operator gives up the writes of this shard so far.
     void givenUp(ShardRecord record) {
         acknowledged.keySet().removeIf(record.keptSlots()::contains);
+        cluster.nodes().forEach(node -> node.host.inSync.forgetRepliesInDoubt(record.keptSlots()));
     }
 
     void acknowledged(SimNode node, int slot, Write history) {

@@ -2,12 +2,16 @@
 package dev.dunlin.clusterbus.sim;
 
 import dev.dunlin.base.cluster.HistoryStamp;
+import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.Event;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
+import java.util.ArrayDeque;
+import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The data node of a [SimNode]: it takes writes, replicates, keeps files, and does what the engine orders. It decides nothing about
@@ -41,6 +45,10 @@ final class SimHost {
 
     private String previousId = "";
     private long forkOffset;
+
+    /// Where the earlier histories have ended, the newest first, as `ReplicationState` keeps them.
+    private final ArrayDeque<LogPosition> ancestors = new ArrayDeque<>();
+
     private DataSet written = DataSet.EMPTY;
     private DataSet synced = DataSet.EMPTY;
     private long saveDueMs;
@@ -84,6 +92,16 @@ final class SimHost {
     /// {@return what it has, or will have without the help of another node}
     DataSet ownData() {
         return loading == null ? data : loading;
+    }
+
+    List<LogPosition> histories() {
+        return !hasData() || data.stamp().equals(HistoryStamp.NONE)
+                ? List.of()
+                : Stream.concat(Stream.of(position()), ancestors.stream()).toList();
+    }
+
+    private LogPosition position() {
+        return new LogPosition(data.id(), data.offset());
     }
 
     boolean hasData() {
@@ -145,7 +163,7 @@ final class SimHost {
                                 slot,
                                 data.of(slot).toggle(random.nextInt(Write.KEYS)),
                                 1 + random.nextLong(200));
-                inSync.reply(slot);
+                inSync.written(slot);
             }
         }
         if (inSync.isLossless() && node.serves()) {
@@ -218,6 +236,9 @@ final class SimHost {
                             && theirs.lagging.id().equals(data.id())
                             && theirs.lagging.offset() >= data.offset()
                             && random.nextInt(4) == 0;
+            if (!data.id().equals(theirs.data.id())) {
+                ancestors.addFirst(position());
+            }
             data = lags ? theirs.lagging : theirs.data;
             link = HostStatus.Link.UP;
             heard();
@@ -230,6 +251,7 @@ final class SimHost {
             fullSyncEndsMs = cluster.nowMs() + TRANSFER_MS;
         } else if (cluster.nowMs() >= fullSyncEndsMs) {
             inSync.dataGoes();
+            ancestors.clear();
             loading = theirs.data;
             data = DataSet.EMPTY;
             link = HostStatus.Link.NO_DATA;
@@ -307,6 +329,11 @@ final class SimHost {
                         ? ""
                         : data.id();
         forkOffset = data.offset();
+        if (previousId.isEmpty()) {
+            ancestors.clear();
+        } else {
+            ancestors.addFirst(position());
+        }
         data = data.withId(stamp.newReplicationId(random));
         primary = null;
         loading = null;
@@ -326,6 +353,7 @@ final class SimHost {
     }
 
     void empty() {
+        ancestors.clear();
         data = DataSet.EMPTY.withId(data.id());
     }
 
@@ -347,6 +375,7 @@ final class SimHost {
         data = written;
         lagging = written;
         previousId = "";
+        ancestors.clear();
         loading = null;
         primary = null;
         link = HostStatus.Link.NEVER_SYNCED;

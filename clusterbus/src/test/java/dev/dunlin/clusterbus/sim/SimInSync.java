@@ -2,13 +2,20 @@
 package dev.dunlin.clusterbus.sim;
 
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.clusterbus.engine.Ancestry;
 import dev.dunlin.clusterbus.engine.CommitTracker;
 import dev.dunlin.clusterbus.engine.DiskWatch;
+import dev.dunlin.clusterbus.engine.InDoubtWrites;
 import dev.dunlin.clusterbus.engine.InSyncStatus;
+import dev.dunlin.clusterbus.model.CommittedLog;
 import dev.dunlin.clusterbus.model.InSyncView;
+import dev.dunlin.clusterbus.model.Lineage;
 import dev.dunlin.clusterbus.model.Member;
+import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SplittableRandom;
 
 /// The part of a [SimHost] that lossless mode adds: the incarnation, acknowledgements, and replies that wait for the commit.
@@ -16,7 +23,20 @@ final class SimInSync {
     private static final long ACK_MICROS_MAX = 5_000;
 
     /// A reply that shows `history`, and may be sent when the log is committed up to `offset`.
-    private record Reply(int slot, Write history, long offset) {}
+    ///
+    /// @param acknowledged the last write of the slot that was acknowledged before the request
+    record Reply(
+            int slot,
+            Write history,
+            long offset,
+            int period,
+            Write acknowledged,
+            boolean isOfWrite) {}
+
+    /// A reply that was in doubt, and what has become of it.
+    record Decided(Reply reply, boolean isSent) {}
+
+    private static final int PERIODS = 8;
 
     private final SimCluster cluster;
     private final SimNode node;
@@ -35,6 +55,14 @@ final class SimInSync {
 
     /// The end of the log when this node last began to commit.
     private long inheritedOffset;
+
+    final List<Decided> decided = new ArrayList<>();
+    private InDoubtWrites inDoubt = new InDoubtWrites(PERIODS);
+    private Ancestry ancestry = new Ancestry();
+    private boolean wasCutOff;
+
+    /// For how long this process has run since its last period ended.
+    private long doubtMs;
 
     CommitTracker tracker = new CommitTracker();
     long incarnation;
@@ -86,17 +114,72 @@ final class SimInSync {
                 host.syncedOffset(),
                 host.data.offset(),
                 node.nowMs());
-        return tracker.status(incarnation, acknowledges(), host.data.offset(), node.nowMs());
+        Lineage lineage = isCommitting() ? lineage() : Lineage.NONE;
+        return tracker.status(
+                incarnation, acknowledges(), lineage, host.data.offset(), node.nowMs());
+    }
+
+    private boolean isCommitting() {
+        return view.lossless() && tracker.leadership() != null;
+    }
+
+    private Lineage lineage() {
+        return ancestry.lineage(host.histories());
+    }
+
+    private void endPeriod(long committed) {
+        inDoubt.endPeriod(host.data.id(), host.data.offset(), committed);
+        doubtMs = 0;
+    }
+
+    /// Does what the node's `InDoubtWatch` does.
+    private void watchWritesInDoubt() {
+        boolean cutOff =
+                isCommitting()
+                        && !node.view().lease().validAt(node.nowMs())
+                        && !node.view().health().ok();
+        if (cutOff && !wasCutOff) {
+            endPeriod(tracker.committed());
+        }
+        wasCutOff = cutOff;
+        NodeView primary = node.view().myPrimary();
+        CommittedLog log = primary == null ? null : primary.log();
+        if (log != null) {
+            ancestry.heard(host.histories(), log.lineage());
+            inDoubt.learn(log);
+        }
+        inDoubt.tick(node.config.nodeTimeoutMs(), node.nowMs());
+        sendReplies();
+        doubtMs += node.config.tickIntervalMs();
+        // A tick after a freeze counts here, and not in the node.
+        if (doubtMs > 2 * node.config.nodeTimeoutMs() && hasRepliesInDoubt()) {
+            throw cluster.failure("a reply is in doubt for too long: n" + node.index);
+        }
+    }
+
+    boolean hasRepliesInDoubt() {
+        return replies.stream().anyMatch(reply -> reply.period() != inDoubt.period());
+    }
+
+    boolean hasWaitingWrites() {
+        return replies.stream().anyMatch(Reply::isOfWrite);
+    }
+
+    /// The promise ends for the writes of these slots.
+    void forgetRepliesInDoubt(SlotSet slots) {
+        replies.removeIf(
+                reply -> reply.period() != inDoubt.period() && slots.contains(reply.slot()));
     }
 
     void apply(InSyncView next) {
         boolean wasLossless = view.lossless();
         view = next;
         InSyncView.Leadership before = tracker.leadership();
+        long committed = tracker.committed();
         tracker.apply(view, incarnation, host.data.offset(), node.nowMs());
         InSyncView.Leadership after = tracker.leadership();
         if (before != null && (after == null || after.term() != before.term())) {
-            replies.clear();
+            endPeriod(committed);
         }
         if (!wasLossless || before == null || after == null || after.term() != before.term()) {
             inheritedOffset = host.data.offset();
@@ -106,6 +189,7 @@ final class SimInSync {
 
     /// Syncs the append-only file now and then, and acknowledges what this node has.
     void tick() {
+        watchWritesInDoubt();
         if (view.record() == null || !syncsAlways) {
             storedIncarnation = 0;
         } else if (host.hasData() && !diskIsStuck && random.nextInt(4) != 0) {
@@ -128,10 +212,26 @@ final class SimInSync {
                 && (!syncsAlways || storedIncarnation == incarnation);
     }
 
-    /// A client reads `slot`, or has written to it.
+    /// A client reads `slot`.
     void reply(int slot) {
+        reply(slot, false);
+    }
+
+    /// A client has written to `slot`.
+    void written(int slot) {
+        reply(slot, true);
+    }
+
+    private void reply(int slot, boolean isOfWrite) {
         if (view.lossless() && cluster.lossless.isPromised(node)) {
-            replies.add(new Reply(slot, host.data.of(slot), host.data.offset()));
+            replies.add(
+                    new Reply(
+                            slot,
+                            host.data.of(slot),
+                            host.data.offset(),
+                            inDoubt.period(),
+                            cluster.lossless.lastAcknowledged(slot),
+                            isOfWrite));
             sendReplies();
         }
     }
@@ -147,16 +247,42 @@ final class SimInSync {
 
     /// No lease is checked here: writes must be safe without one.
     private void sendReplies() {
-        replies.removeIf(reply -> {
-            boolean due = reply.offset() <= tracker.committed();
-            if (due) {
-                if (reply.offset() > inheritedOffset) {
-                    cluster.lossless.checkCopies(node, reply.offset());
-                }
-                cluster.lossless.acknowledged(node, reply.slot(), reply.history());
+        if (inDoubt.hasAny() && isCommitting()) {
+            inDoubt.learn(new CommittedLog(lineage(), tracker.committed()));
+        }
+        replies.removeIf(
+                reply -> reply.period() == inDoubt.period() ? commit(reply) : decide(reply));
+    }
+
+    private boolean commit(Reply reply) {
+        boolean due = reply.offset() <= tracker.committed();
+        if (due) {
+            if (reply.offset() > inheritedOffset) {
+                cluster.lossless.checkCopies(node, reply.offset());
             }
-            return due;
-        });
+            send(reply);
+        }
+        return due;
+    }
+
+    private boolean decide(Reply reply) {
+        InDoubtWrites.Outcome outcome = inDoubt.outcome(reply.period(), reply.offset());
+        if (outcome == InDoubtWrites.Outcome.IN_DOUBT) {
+            return false;
+        }
+        decided.add(new Decided(reply, outcome == InDoubtWrites.Outcome.COMMITTED));
+        if (outcome == InDoubtWrites.Outcome.COMMITTED) {
+            send(reply);
+        }
+        return true;
+    }
+
+    private void send(Reply reply) {
+        if (!reply.history().contains(reply.acknowledged())) {
+            throw cluster.failure(
+                    LosslessInvariant.LOSS + ": n" + node.index + " sends a stale reply");
+        }
+        cluster.lossless.acknowledged(node, reply.slot(), reply.history());
     }
 
     // ---- As a replica
@@ -233,6 +359,8 @@ final class SimInSync {
     void die() {
         tracker = new CommitTracker();
         view = InSyncView.ASYNC;
+        inDoubt = new InDoubtWrites(PERIODS);
+        ancestry = new Ancestry();
         replies.clear();
     }
 

@@ -3,6 +3,7 @@ package dev.dunlin.clusterbus.testkit;
 
 import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.Ids;
+import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.ShardId;
@@ -15,6 +16,7 @@ import dev.dunlin.clusterbus.model.ClientEndpoints.PortPair;
 import dev.dunlin.clusterbus.model.ExternalAddress;
 import dev.dunlin.clusterbus.model.IdentityRecord;
 import dev.dunlin.clusterbus.model.KeptRecord;
+import dev.dunlin.clusterbus.model.Lineage;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.Member;
 import dev.dunlin.clusterbus.model.ReplicaOffer;
@@ -46,6 +48,7 @@ import dev.dunlin.clusterbus.wire.ext.ForgottenNodeExt;
 import dev.dunlin.clusterbus.wire.ext.HostnameExt;
 import dev.dunlin.clusterbus.wire.ext.HumanNodenameExt;
 import dev.dunlin.clusterbus.wire.ext.IdentityExt;
+import dev.dunlin.clusterbus.wire.ext.LineageExt;
 import dev.dunlin.clusterbus.wire.ext.LocationExt;
 import dev.dunlin.clusterbus.wire.ext.PingExtension;
 import dev.dunlin.clusterbus.wire.ext.ShardIdExt;
@@ -170,8 +173,16 @@ public final class RandomMessages {
         return new PortPair(port(random), port(random));
     }
 
+    public static Lineage lineage(RandomGenerator random) {
+        return new Lineage(
+                Stream.generate(() -> NodeId.random(random).value())
+                        .limit(random.nextInt(1, Lineage.FORKS_MAX + 1))
+                        .map(id -> new LogPosition(id, random.nextLong(Long.MAX_VALUE)))
+                        .toList());
+    }
+
     private static PingExtension extension(RandomGenerator random) {
-        return switch (random.nextInt(10)) {
+        return switch (random.nextInt(11)) {
             case 0 -> new HostnameExt("a".repeat(1 + random.nextInt(255)));
             case 1 -> new HumanNodenameExt("rack/" + random.nextInt(1_000_000));
             case 2 -> new ForgottenNodeExt(NodeId.random(random), random.nextLong(1_000_000));
@@ -189,6 +200,7 @@ public final class RandomMessages {
                             Stream.generate(() -> NodeId.random(random))
                                     .limit(random.nextInt(ClusterSummaryExt.MEMBERS_MAX + 1))
                                     .toList());
+            case 9 -> new LineageExt(lineage(random));
             default -> new ShardIdExt(ShardId.random(random));
         };
     }

@@ -4,6 +4,7 @@ package dev.dunlin.clusterbus.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.ShardId;
@@ -13,6 +14,7 @@ import dev.dunlin.clusterbus.engine.LinkId;
 import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.ClientEndpoints.PortPair;
 import dev.dunlin.clusterbus.model.ExternalAddress;
+import dev.dunlin.clusterbus.model.Lineage;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.ReplicaOffer;
 import dev.dunlin.clusterbus.model.WriteLeaseView;
@@ -22,10 +24,12 @@ import dev.dunlin.clusterbus.wire.ext.EndpointsExt;
 import dev.dunlin.clusterbus.wire.ext.HistoryExt;
 import dev.dunlin.clusterbus.wire.ext.HostnameExt;
 import dev.dunlin.clusterbus.wire.ext.IdentityExt;
+import dev.dunlin.clusterbus.wire.ext.LineageExt;
 import dev.dunlin.clusterbus.wire.ext.LocationExt;
 import dev.dunlin.clusterbus.wire.ext.ShardIdExt;
 import dev.dunlin.clusterbus.wire.ext.SizeExt;
 import java.lang.reflect.RecordComponent;
+import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -52,6 +56,9 @@ class WrittenEqualityTest {
                 arguments(ClientEndpoints.NONE, endpoints(1, 0)),
                 arguments(ClientEndpoints.NONE, endpoints(0, 1)),
                 arguments(new ShardIdExt(shard), new ShardIdExt(otherShard)),
+                arguments(lineage("a", 1), lineage("a", 2)),
+                arguments(lineage("a", 1), lineage("b", 1)),
+                arguments(new LineageExt(Lineage.NONE), new LineageExt(lineage("a", 1))),
                 arguments(new SizeExt(1), new SizeExt(2)),
                 arguments(
                         new ConfigurationExt(ConfigurationStamp.EMPTY),
@@ -64,6 +71,10 @@ class WrittenEqualityTest {
                 arguments(
                         new IdentityExt(null),
                         new IdentityExt(RandomMessages.identity(new SplittableRandom(1)))));
+    }
+
+    private static Lineage lineage(String history, long offset) {
+        return new Lineage(List.of(new LogPosition(history, offset)));
     }
 
     @ParameterizedTest

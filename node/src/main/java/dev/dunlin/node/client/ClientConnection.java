@@ -44,6 +44,9 @@ final class ClientConnection implements ClientLink {
     /// The wait of a client whose blocked command has ended, but whose reply is not queued yet.
     private static final ClientWait ANSWERED = ClientWait.of(ClientWait.Kind.ANSWERED, () -> {});
 
+    /// For how long an aborted connection discards the requests that it had not read.
+    private static final long DISCARD_MS = 500;
+
     private static final long NOT_HELD = Long.MIN_VALUE;
 
     /// Clients of a Sentinel port without a password never log in, and some subscribe to all their events at once.
@@ -394,7 +397,7 @@ final class ClientConnection implements ClientLink {
         boolean wasStopped = output.stopsCommands();
         Decision decision = output.send();
         if (decision == Decision.ABORT) {
-            close(CloseReason.UNCONFIRMED_WRITES);
+            abort();
         }
         if (limitOutput(0) || decision == Decision.WAIT) {
             return;
@@ -410,7 +413,24 @@ final class ClientConnection implements ClientLink {
     /// See [ClientOutput#sendEarly].
     void sendEarly() {
         if (output.sendEarly() == Decision.ABORT) {
+            abort();
+        }
+    }
+
+    /// Drops the queued replies, and closes when the client has the earlier ones.
+    private void abort() {
+        if (!isOpen() || client.replica() || !parts.barrier.commitsReplaceLease()) {
             close(CloseReason.UNCONFIRMED_WRITES);
+            return;
+        }
+        dropCommands(CloseReason.UNCONFIRMED_WRITES);
+        stopServing();
+        if (socket.isReading()) {
+            closeSocketWhenSent();
+        } else {
+            // Closing a socket with unread bytes discards what the kernel has not sent yet.
+            socket.reading(true);
+            var _ = parts.loop.timer(DISCARD_MS, TimeUnit.MILLISECONDS, this::closeSocketWhenSent);
         }
     }
 
@@ -514,6 +534,11 @@ final class ClientConnection implements ClientLink {
             close(reason);
             return;
         }
+        dropCommands(reason);
+        output.sendSoon();
+    }
+
+    private void dropCommands(CloseReason reason) {
         lastReason = reason;
         ClientWait wait = client.blocked();
         if (wait != null && wait.kind() != ClientWait.Kind.ANSWERED) {
@@ -523,15 +548,22 @@ final class ClientConnection implements ClientLink {
         input.close();
         room.inputEnded();
         client.closeAfterReplies();
-        output.sendSoon();
     }
 
     private void closeWhenSent() {
+        stopServing();
+        closeSocketWhenSent();
+    }
+
+    private void stopServing() {
         become(State.DRAINING);
         input.close();
         output.close();
         room.place().leave();
-        if (!socket.closeWhenSent()) {
+    }
+
+    private void closeSocketWhenSent() {
+        if (state != State.CLOSED && !socket.closeWhenSent()) {
             closeIfStuck(output.takenBytes());
         }
     }

@@ -60,6 +60,7 @@ final class ClientOutput {
     private final TurnLoop loop;
     private final HeldReplies.Entry<ClientConnection> held;
     private final OutputWatch watch = new OutputWatch();
+    private final BatchPrefixes prefixes = new BatchPrefixes();
     private State state = State.IDLE;
 
     /// Not yet given to the socket.
@@ -161,6 +162,14 @@ final class ClientOutput {
         }
     }
 
+    /// Notes that the first `bytes` of the next [#add] depend on no more than this.
+    void beginsWith(long bytes, long dependence) {
+        if (state != State.CLOSED) {
+            long start = writtenBytes + queuedBytes;
+            prefixes.add(start, start + bytes, dependence);
+        }
+    }
+
     /// Notes that so many bytes of the next [#add] are messages.
     void pushed(long bytes) {
         messageBytes += bytes;
@@ -236,6 +245,35 @@ final class ClientOutput {
 
     /// Writes replies in order, up to the first one that the barrier does not let pass.
     private Decision transmit() {
+        Decision decision = transmitBuffers();
+        while (decision == Decision.ABORT && state != State.CLOSED && splitFirstBatch()) {
+            decision = transmitBuffers();
+        }
+        prefixes.sent(writtenBytes);
+        return decision;
+    }
+
+    /// Separates the first replies from the rest of their aborted batch. {@return false if they are aborted too}
+    private boolean splitFirstBatch() {
+        BatchPrefixes.Prefix prefix = prefixes.longestAt(writtenBytes, barrier);
+        if (prefix == null) {
+            return false;
+        }
+        long leftBytes = prefix.bytes();
+        for (int i = 0; leftBytes > 0; i++) {
+            ByteBuf replies = queued.get(i);
+            if (replies.readableBytes() > leftBytes) {
+                queued.add(i, replies.readRetainedSlice((int) leftBytes));
+                dependences = Arrays.copyOf(dependences, dependences.length + 1);
+                System.arraycopy(dependences, i, dependences, i + 1, queued.size() - i - 1);
+            }
+            dependences[i] = prefix.dependence();
+            leftBytes -= queued.get(i).readableBytes();
+        }
+        return true;
+    }
+
+    private Decision transmitBuffers() {
         int count = queued.size();
         int safe = 0;
         Decision decision = Decision.SEND;
@@ -300,6 +338,7 @@ final class ClientOutput {
         turn.held().remove(held);
         queued.forEach(ByteBuf::release);
         queued.clear();
+        prefixes.sent(Long.MAX_VALUE);
         queuedBytes = 0;
         needsLease = false;
         become(State.CLOSED);
@@ -332,7 +371,7 @@ final class ClientOutput {
         if (!mayHaveBytes) {
             return 0;
         }
-        long bytes = socket.memoryBytes();
+        long bytes = socket.memoryBytes() + prefixes.memoryBytes();
         for (int i = 0; i < queued.size(); i++) {
             ByteBuf reply = queued.get(i);
             bytes +=

@@ -110,7 +110,7 @@ final class CommandProcessor {
         this.ready = parts.ready;
         this.turn = parts.replies;
         this.barrier = parts.barrier;
-        this.batchDependence = new BatchDependence(barrier, runner);
+        this.batchDependence = new BatchDependence(barrier, runner, reply);
         this.clientMemory = parts.memory;
         this.pressure = parts.pressure;
         this.busy = parts.busy;
@@ -283,7 +283,8 @@ final class CommandProcessor {
     private void queueReplies(ClientConnection connection) {
         // Replies that do not concern keys are sent even without a lease, so the node can be
         // inspected.
-        queue(connection, underLease && ranOnKeys, inHandover, batchDependence.value());
+        boolean leased = underLease && ranOnKeys && !batchDependence.replacesLease();
+        queue(connection, leased, inHandover, batchDependence.value());
         turn.commandsRan();
     }
 
@@ -494,7 +495,7 @@ final class CommandProcessor {
         Client client = connection.client();
         boolean done =
                 batchDependence.awaitsCommit(client)
-                        ? runAwaitingCommit(client, row)
+                        ? runAwaitingCommit(connection, row)
                         : runner.run(client, row, args, loop.unixMs(), reply);
         if (!done) {
             return false;
@@ -511,9 +512,10 @@ final class CommandProcessor {
         return true;
     }
 
-    private boolean runAwaitingCommit(Client client, @Nullable Command row) {
+    private boolean runAwaitingCommit(ClientConnection connection, @Nullable Command row) {
+        Client client = connection.client();
         Command called = called(row);
-        batchDependence.starting(client, called, args);
+        batchDependence.starting(connection, called, args);
         if (!runner.run(client, row, args, loop.unixMs(), reply)) {
             batchDependence.held();
             return false;
@@ -567,7 +569,10 @@ final class CommandProcessor {
                             : barrier.laterDependence(
                                     connection.client().awaitsCommit(), leasedBefore);
             boolean handingOver = barrier.isHandingOver();
-            queue(connection, leasedBefore || barrier.holdsLease(), handingOver, dependence);
+            boolean commitSuffices =
+                    barrier.commitsReplaceLease() && connection.client().awaitsCommit();
+            boolean leased = !commitSuffices && (leasedBefore || barrier.holdsLease());
+            queue(connection, leased, handingOver, dependence);
         });
     }
 

@@ -57,6 +57,7 @@ final class HeldReplies<T> {
     private final EnumMap<Obstacle, Line<T>> leasedLines = new EnumMap<>(Obstacle.class);
     private final ArrayList<Line<T>> lines = new ArrayList<>();
 
+    private long revision;
     private int count;
     private long messageBytes;
 
@@ -102,17 +103,21 @@ final class HeldReplies<T> {
 
     /// Removes the connections for which the barrier's answer has changed, and passes them to `released`.
     void release(Consumer<T> released) {
+        // The offsets of different periods say nothing about each other.
+        boolean all = revision != barrier.revision();
+        revision = barrier.revision();
         for (int i = 0; count > 0 && i < lines.size(); i++) {
             Line<T> line = lines.get(i);
             if (!line.entries.isEmpty()) {
-                release(line, barrier.checkLease(line.needsLease), released);
+                release(line, all, released);
             }
         }
     }
 
-    private void release(Line<T> line, Decision lease, Consumer<T> released) {
+    private void release(Line<T> line, boolean all, Consumer<T> released) {
+        Decision lease = barrier.checkLease(line.needsLease);
         for (Entry<T> first = line.entries.peek();
-                first != null && !goesOnWaiting(line.obstacle, lease, first.dependence);
+                first != null && (all || !goesOnWaiting(line.obstacle, lease, first.dependence));
                 first = line.entries.peek()) {
             remove(first);
             released.accept(first.connection);

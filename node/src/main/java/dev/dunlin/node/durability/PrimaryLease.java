@@ -17,6 +17,12 @@ public interface PrimaryLease {
 
     boolean isPrimary();
 
+    /// {@return whether the node is a primary that may serve now}
+    default boolean isValid() {
+        // A replica may always serve, and the node can become one between the two calls.
+        return mayServe() && isPrimary();
+    }
+
     /// {@return whether a planned failover has paused writes, so that the data does not change}
     boolean pausesWrites();
 

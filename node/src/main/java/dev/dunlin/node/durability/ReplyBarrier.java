@@ -10,6 +10,9 @@ import java.util.function.LongSupplier;
 /// client reads a write that a power failure could still undo (ADR 12). In lossless mode, the reply to a read of named keys concerns
 /// only the writes up to the last change of those keys (ADR 109).
 ///
+/// A reply of lossless mode needs no lease to be sent: its command ran under one, and it waits for all that it shows. So it can also be
+/// sent by a node that has been replaced (ADR 142).
+///
 /// These are all the ways in which a wait ends:
 ///
 /// | The reply waits for | Event | Outcome |
@@ -21,8 +24,10 @@ import java.util.function.LongSupplier;
 /// | the disk | The append-only file is turned off. | SEND |
 /// | the disk | The disk fails, and the client has only read (ADR 13). | SEND |
 /// | the commit | All members of the in-sync set acknowledge the writes, or those that do not are dropped (ADR 37). | SEND |
-/// | the commit | Lossless mode is switched off. | SEND |
-/// | the commit | The node loses its term. | ABORT |
+/// | the commit | Lossless mode is switched off, and the lease is valid. | SEND |
+/// | the commit | A later primary commits a log that contains the writes. | SEND |
+/// | the commit | A later primary commits a log that lacks them, or does not say what it contains. | ABORT |
+/// | the commit | A node timeout has passed since the node lost its term or was cut off. | ABORT |
 /// | the commit or the disk | A lossless primary has lacked copies or a working disk for two node timeouts. | ABORT |
 /// | any | The connection is closed: by the client, by a limit, or at shutdown. | The caller drops the reply. |
 ///
@@ -70,6 +75,10 @@ public final class ReplyBarrier {
     /// The lowest bit of a dependence says whether the reply waits for the commit.
     private static final long AWAITS_COMMIT = 1;
 
+    /// The next bits have the period of such a reply, because another period may have other writes at the same offsets.
+    private static final int OFFSET_SHIFT =
+            1 + Integer.numberOfTrailingZeros(CommitProgress.PERIODS);
+
     private final PrimaryLease lease;
     private final DiskProgress disk;
     private final CommitProgress commits;
@@ -99,21 +108,16 @@ public final class ReplyBarrier {
     ///
     /// @param needsLease whether one of them was made while [#holdsLease] was true
     public Decision checkLease(boolean needsLease) {
-        if (!needsLease || isLeaseValid()) {
+        if (!needsLease || lease.isValid()) {
             return Decision.SEND;
         }
         return lease.mayRecover() ? Decision.WAIT : Decision.ABORT;
     }
 
-    private boolean isLeaseValid() {
-        // A replica may always serve, and the node can become one between the two calls.
-        return lease.mayServe() && lease.isPrimary();
-    }
-
     /// {@return whether a planned failover has paused writes, and the lease is valid at this instant} A request that has arrived
     /// by now is correctly answered from the paused data, however late. Ask this before [#holdsLease].
     public boolean isHandingOver() {
-        return lease.pausesWrites() && isLeaseValid();
+        return lease.pausesWrites() && lease.isValid();
     }
 
     /// {@return whether replies that were begun while [#isHandingOver] may be sent even when the node has become a replica}
@@ -138,14 +142,18 @@ public final class ReplyBarrier {
         // The sign says whether the client has written, so that a queued reply needs only one long.
         long offset = logOffset.getAsLong();
         boolean showsData = shown != NO_WRITE;
-        long awaitsCommit = showsData && commits.isCommitting() ? AWAITS_COMMIT : 0;
+        long commit = showsData && commits.isCommitting() ? commitOf(commits.period()) : 0;
         if (offset != mark) {
-            return (offset << 1) | awaitsCommit;
+            return (offset << OFFSET_SHIFT) | commit;
         }
         if (needsNoWait(showsData)) {
             return NO_OFFSET;
         }
-        return -(((showsData ? Math.min(shown, offset) : offset) << 1) | awaitsCommit);
+        return -(((showsData ? Math.min(shown, offset) : offset) << OFFSET_SHIFT) | commit);
+    }
+
+    private static long commitOf(int period) {
+        return ((long) period << 1) | AWAITS_COMMIT;
     }
 
     /// Counts a read if it has to wait for a commit.
@@ -172,9 +180,11 @@ public final class ReplyBarrier {
                 : dependence(mark(), showsData ? ALL_WRITES : NO_WRITE);
     }
 
-    /// {@return the dependence of a reply that may show any write so far}
+    /// {@return the dependence of a reply that may show any write that this node has made as a primary}
     public long commitDependence() {
-        return -((logOffset.getAsLong() << 1) | AWAITS_COMMIT);
+        return commits.isCommitting()
+                ? -((logOffset.getAsLong() << OFFSET_SHIFT) | commitOf(commits.period()))
+                : -((commits.lastOffset() << OFFSET_SHIFT) | commitOf(commits.lastPeriod()));
     }
 
     /// {@return how a command that begins to wait now was screened, for [#mayShowUncommitted]}
@@ -198,6 +208,16 @@ public final class ReplyBarrier {
         return commits.isCommitting();
     }
 
+    /// {@return whether the replies to a client that waits for commits need no lease when they are sent}
+    public boolean commitsReplaceLease() {
+        return commits.isLossless();
+    }
+
+    /// {@return a number that rises when decisions may have changed in another order than that of the offsets}
+    public long revision() {
+        return commits.revision();
+    }
+
     private boolean tracksWrites() {
         return disk.isAppending() || commits.isCommitting();
     }
@@ -206,11 +226,14 @@ public final class ReplyBarrier {
     ///
     /// @param dependence what [#dependence] returned when the reply was made
     public Decision checkWrites(long dependence) {
-        long packed = Math.abs(dependence);
-        long offset = packed >>> 1;
+        long offset = offset(dependence);
         boolean hasWritten = dependence > NO_OFFSET;
-        if ((packed & AWAITS_COMMIT) != 0 && !commits.isCommitted(offset)) {
-            return commits.isCommitting() ? waitUnlessTimedOut() : Decision.ABORT;
+        if ((dependence & AWAITS_COMMIT) != 0) {
+            Decision commit = checkCommit(dependence);
+            // A former primary does not wait for its own disk, which may be why it was replaced.
+            if (commit != Decision.SEND || (hasEnded(dependence) && commits.isLossless())) {
+                return commit;
+            }
         }
         if (!disk.isAppending() || disk.isDurable(offset)) {
             return Decision.SEND;
@@ -218,9 +241,27 @@ public final class ReplyBarrier {
         return !hasWritten && disk.isFailing() ? Decision.SEND : waitUnlessTimedOut();
     }
 
+    private Decision checkCommit(long dependence) {
+        if (hasEnded(dependence)) {
+            return commits.decide(period(dependence), offset(dependence));
+        }
+        if (commits.isCommitted(offset(dependence))) {
+            return Decision.SEND;
+        }
+        return commits.isCommitting() ? waitUnlessTimedOut() : Decision.ABORT;
+    }
+
+    private boolean hasEnded(long dependence) {
+        return period(dependence) != commits.period();
+    }
+
+    private static int period(long dependence) {
+        return (int) (Math.abs(dependence) >>> 1) & (CommitProgress.PERIODS - 1);
+    }
+
     /// {@return what a reply waits for} Its [#checkWrites] must be WAIT.
     public Obstacle obstacle(long dependence) {
-        if ((dependence & AWAITS_COMMIT) != 0 && !commits.isCommitted(offset(dependence))) {
+        if ((dependence & AWAITS_COMMIT) != 0 && checkCommit(dependence) != Decision.SEND) {
             return Obstacle.COMMIT;
         }
         return dependence > NO_OFFSET ? Obstacle.DISK : Obstacle.DISK_UNLESS_FAILING;
@@ -228,7 +269,7 @@ public final class ReplyBarrier {
 
     /// {@return the position of the log up to which a reply needs the writes}
     public static long offset(long dependence) {
-        return Math.abs(dependence) >>> 1;
+        return Math.abs(dependence) >>> OFFSET_SHIFT;
     }
 
     private Decision waitUnlessTimedOut() {

@@ -2,6 +2,7 @@
 package dev.dunlin.node.lossless;
 
 import dev.dunlin.clusterbus.engine.CommitTracker;
+import dev.dunlin.clusterbus.engine.InDoubtWrites;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 
@@ -12,11 +13,13 @@ import java.util.Iterator;
 /// Thread: owned by the node's loop.
 final class CommitWaits {
     private static final long UNSET = Long.MAX_VALUE;
+    private static final int CURRENT = -1;
 
     private static final class Wait {
         final long bytes;
         final Runnable action;
         long offset = UNSET;
+        int period = CURRENT;
         boolean needsCommit = true;
 
         Wait(long bytes, Runnable action) {
@@ -50,17 +53,49 @@ final class CommitWaits {
 
     /// Runs the actions that are due, in order. Must not be called in the middle of a command.
     void release(long logOffset, long committed) {
+        setOffsets(logOffset);
+        while (!waits.isEmpty()
+                && waits.getFirst().period == CURRENT
+                && waits.getFirst().offset <= committed) {
+            takeFirst().action.run();
+        }
+    }
+
+    /// The writes of all present actions are in doubt. [#settle] runs or drops them, and later actions wait behind them.
+    void periodEnded(int period, long logOffset) {
+        setOffsets(logOffset);
+        for (Wait wait : waits) {
+            wait.period = wait.period == CURRENT ? period : wait.period;
+        }
+    }
+
+    /// Runs the actions of ended periods whose writes are committed, in order, and drops those whose writes are given up.
+    void settle(InDoubtWrites writes) {
+        while (!waits.isEmpty() && waits.getFirst().period != CURRENT) {
+            var outcome = writes.outcome(waits.getFirst().period, waits.getFirst().offset);
+            if (outcome == InDoubtWrites.Outcome.IN_DOUBT) {
+                return;
+            }
+            Wait first = takeFirst();
+            if (outcome == InDoubtWrites.Outcome.COMMITTED) {
+                first.action.run();
+            }
+        }
+    }
+
+    private Wait takeFirst() {
+        Wait first = waits.removeFirst();
+        bytes -= first.bytes;
+        return first;
+    }
+
+    private void setOffsets(long logOffset) {
         for (Iterator<Wait> newest = waits.descendingIterator(); newest.hasNext(); ) {
             Wait wait = newest.next();
             if (wait.offset != UNSET) {
                 break;
             }
             wait.offset = wait.needsCommit ? logOffset : CommitTracker.NOTHING;
-        }
-        while (!waits.isEmpty() && waits.getFirst().offset <= committed) {
-            Wait due = waits.removeFirst();
-            bytes -= due.bytes;
-            due.action.run();
         }
     }
 

@@ -12,10 +12,12 @@ import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.engine.InSyncStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.InSyncView;
+import dev.dunlin.clusterbus.model.Lineage;
 import dev.dunlin.clusterbus.model.Member;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.node.durability.CommitProgress;
+import dev.dunlin.node.durability.ReplyBarrier.Decision;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.observe.DurabilityFacts;
 import dev.dunlin.node.observe.Stalls;
@@ -49,6 +51,12 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
 
         /// This node has lost its term, so its uncommitted writes may be lost.
         void termLost();
+
+        /// {@return whether this node is a primary with a valid lease at this instant}
+        boolean holdsLease();
+
+        /// {@return whether this node is a primary, and the cluster is up}
+        boolean mayRegainLease();
 
         boolean isMigratingSlots();
 
@@ -86,8 +94,10 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
     private InSyncView view = InSyncView.ASYNC;
     private @Nullable NodeId myself;
 
-    /// The commit offset of the last leadership. Replies that it has covered may still be sent.
-    private long formerCommitted = CommitTracker.NOTHING;
+    private final InDoubtWatch inDoubt;
+
+    /// The [#revision] at which the waiting replies were last retried.
+    private long retriedRevision;
 
     private long inheritedOffset;
     private long readWaits;
@@ -110,15 +120,28 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
         this.stalls = stalls;
         this.host = host;
         this.keys = host.uncommittedKeys();
+        this.inDoubt = new InDoubtWatch(replication);
     }
 
     /// Applies what the cluster bus has decided. Views come in order.
     public void viewChanged(ClusterView cluster) {
         myself = cluster.myself();
-        InSyncView next = cluster.inSync();
-        if (next.serial() == view.serial()) {
-            return;
+        if (cluster.inSync().serial() != view.serial()) {
+            take(cluster.inSync());
         }
+        if (view.lossless()) {
+            noteCutOff();
+            inDoubt.follow(cluster);
+        }
+    }
+
+    private void noteCutOff() {
+        inDoubt.observe(
+                isCommitting() && !host.holdsLease() && !host.mayRegainLease(),
+                tracker.committed());
+    }
+
+    private void take(InSyncView next) {
         boolean wasCommitting = isCommitting();
         view = next;
         if (next.record() != null) {
@@ -160,14 +183,13 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
             inheritedOffset = log.effectsOffset();
             latency.cancel();
         }
+        if (wasCommitting && !(same && view.lossless())) {
+            messages.periodEnded(period(), log.effectsOffset());
+            inDoubt.endPeriod(committed);
+        }
         if (wasCommitting && !view.lossless()) {
-            // The mode is off, so nothing waits for a commit any more.
-            formerCommitted = log.effectsOffset();
-            messages.release(0, Long.MAX_VALUE);
             steps.release(0, Long.MAX_VALUE);
         } else if (wasCommitting && !same) {
-            formerCommitted = committed;
-            messages.clear();
             steps.clear();
             replication.asPrimary().closeFeeds();
             host.termLost();
@@ -190,6 +212,8 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
     public void tick() {
         incarnation.check();
         noteBusyTime();
+        noteCutOff();
+        inDoubt.writes.tick(host.nodeTimeoutMs(), loop.steadyMs());
         advance();
         if (view.record() == null) {
             return;
@@ -301,12 +325,41 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
                 incarnation.acknowledgedOffset() >= 0
                         && (view.lossless() || !host.isMigratingSlots());
         InSyncStatus status =
-                tracker.status(incarnation.value(), ready, log.effectsOffset(), loop.steadyMs());
+                tracker.status(
+                        incarnation.value(),
+                        ready,
+                        isCommitting() ? inDoubt.lineage() : Lineage.NONE,
+                        log.effectsOffset(),
+                        loop.steadyMs());
         host.report(status, urgent || !status.late().isEmpty() || !status.absent().isEmpty());
     }
 
     /// Takes note of this node's own progress. Called before replies are sent, and when the disk has made progress.
     public void advance() {
+        advanceCommits();
+        if (inDoubt.writes.hasAny()) {
+            learnFromOwnLog();
+        }
+        if (!messages.isEmpty() && !host.isInCommand()) {
+            messages.settle(inDoubt.writes);
+            messages.release(log.effectsOffset(), tracker.committed());
+        }
+        if (retriedRevision != revision()) {
+            retriedRevision = revision();
+            host.retrySoon();
+        }
+    }
+
+    private void learnFromOwnLog() {
+        if (isCommitting()) {
+            inDoubt.committedHere(tracker.committed());
+        } else if (!view.lossless() && host.holdsLease()) {
+            // The mode is off, so the lease is all that a write needs.
+            inDoubt.committedHere(log.effectsOffset());
+        }
+    }
+
+    private void advanceCommits() {
         if (view.record() == null) {
             holdsWrites = false;
             return;
@@ -323,9 +376,6 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
             Invariant.check(
                     tracker.committed() <= log.offset(), "only what is logged is committed");
             keys.advance(log.effectsOffset(), tracker.committed());
-            if (!messages.isEmpty()) {
-                messages.release(log.effectsOffset(), tracker.committed());
-            }
             if (!steps.isEmpty()) {
                 steps.release(
                         log.effectsOffset(),
@@ -362,7 +412,36 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
 
     @Override
     public boolean isCommitted(long offset) {
-        return offset <= (isCommitting() ? tracker.committed() : formerCommitted);
+        return isCommitting() && offset <= tracker.committed();
+    }
+
+    @Override
+    public int period() {
+        return inDoubt.writes.period();
+    }
+
+    @Override
+    public int lastPeriod() {
+        return inDoubt.writes.lastPeriod();
+    }
+
+    @Override
+    public long lastOffset() {
+        return inDoubt.writes.lastOffset();
+    }
+
+    @Override
+    public Decision decide(int period, long offset) {
+        return switch (inDoubt.writes.outcome(period, offset)) {
+            case COMMITTED -> Decision.SEND;
+            case IN_DOUBT -> Decision.WAIT;
+            case GIVEN_UP -> Decision.ABORT;
+        };
+    }
+
+    @Override
+    public long revision() {
+        return inDoubt.writes.revision();
     }
 
     @Override
@@ -409,11 +488,11 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
     /// Publishes a message of `bytes` when all writes up to the end of this turn are committed. It is dropped if they are given up, and as
     /// on the bus if too many wait. A message that comes after the writes have stalled cannot be about them.
     public void publishAfterCommit(long bytes, Runnable publish) {
-        if (!isCommitting()) {
+        if (!isCommitting() && messages.isEmpty()) {
             publish.run();
         } else if (messages.bytes() <= waitingBytesMax) {
             dropsMessages = false;
-            if (screensReads()) {
+            if (!isCommitting() || screensReads()) {
                 messages.addBehind(bytes + MESSAGE_OVERHEAD_BYTES, publish);
             } else {
                 messages.add(bytes + MESSAGE_OVERHEAD_BYTES, publish);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.relay;
 
+import dev.dunlin.clusterbus.model.NodeView;
+
 /// Decides when a relay that passes on no more requests stops waiting. The client may read its last replies as slowly as it likes, but
 /// not stop.
 ///
@@ -21,6 +23,14 @@ final class EndingRules {
     EndingRules(long reads, long waitingBytes) {
         readsSeen = reads;
         waitingBytesSeen = waitingBytes;
+    }
+
+    /// {@return whether no more replies can be expected from a primary} One that has failed but answers pings, as with a stuck disk, still
+    /// sends those of its writes that survive (ADR 142).
+    static boolean isSilent(NodeView primary, long nodeTimeoutMs, long nowMs) {
+        return primary.isDown()
+                && primary.pingSentMs() != 0
+                && nowMs - primary.pingSentMs() > nodeTimeoutMs / 10;
     }
 
     /// Called once in each [#CHECK_PERIOD_MS].

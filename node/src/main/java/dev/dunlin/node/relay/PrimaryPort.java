@@ -151,9 +151,10 @@ public final class PrimaryPort {
     }
 
     private void endFormerRelays(ClusterView view) {
+        long nodeTimeoutMs = settings.get(Directives.CLUSTER_NODE_TIMEOUT);
         for (Relay relay : List.copyOf(relays)) {
             NodeView former = view.node(relay.primary());
-            if (former == null || former.isDown()) {
+            if (former == null || EndingRules.isSilent(former, nodeTimeoutMs, view.asOfMs())) {
                 relay.abandon();
             } else if (!former.id().equals(route.primary())) {
                 // It closes the connection itself, after its last replies.
@@ -174,6 +175,10 @@ public final class PrimaryPort {
             } else {
                 advance(connection);
             }
+        }
+        ClusterMember member = membership.get();
+        if (member != null) {
+            endFormerRelays(member.view());
         }
         limitMemory();
     }

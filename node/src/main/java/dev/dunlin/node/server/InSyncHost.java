@@ -62,6 +62,18 @@ final class InSyncHost implements InSyncMember.Host {
     }
 
     @Override
+    public boolean holdsLease() {
+        ClusterMember member = cluster.get();
+        return member != null && member.mayServe() && member.isPrimary();
+    }
+
+    @Override
+    public boolean mayRegainLease() {
+        ClusterMember member = cluster.get();
+        return member != null && member.isPrimary() && member.view().health().ok();
+    }
+
+    @Override
     public boolean isMigratingSlots() {
         return !slotMigrator.leaving().isEmpty() || !slotMigrator.coming().isEmpty();
     }

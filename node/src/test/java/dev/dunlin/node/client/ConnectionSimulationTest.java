@@ -55,6 +55,25 @@ class ConnectionSimulationTest {
     }
 
     @Test
+    void givenWaitingReplies_whenThePrimaryIsReplaced_thenExactlyThoseThatSurviveAreSent() {
+        Seeds.forEachSeed(
+                Repetition.of("connection.seeds", 20, 1000),
+                seed -> FailoverRun.simulate(seed, Bug.NONE));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "REPLIES_IGNORE_FORK, a reply leaves before its commit",
+        "OUTCOME_IS_IGNORED, a reply that is known is not sent",
+        "DOUBT_NEVER_ENDS, replies are held for too long"
+    })
+    void givenAPlantedBug_whenThePrimaryIsReplaced_thenACheckFails(Bug bug, String failure) {
+        assertThatThrownBy(() ->
+                        LongStream.range(0, 50).forEach(seed -> FailoverRun.simulate(seed, bug)))
+                .hasMessageContaining(failure);
+    }
+
+    @Test
     void givenHeldWrites_whenACrowdSendsWholeRequests_thenAllWaitTheirTurn() {
         long roomBytes = 16 * MIB;
         var memory = new SimulatedMemory(roomBytes, 0, 0);

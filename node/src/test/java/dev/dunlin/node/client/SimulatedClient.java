@@ -9,7 +9,9 @@ import dev.dunlin.node.command.link.Delay;
 import dev.dunlin.node.command.link.PortKind;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The client's side of a connection. It sends rounds of commands at its own pace, and checks all that the node writes to its socket.
@@ -67,6 +69,9 @@ final class SimulatedClient {
 
     /// Whether it closes its sending side after the first round.
     boolean endsInput;
+
+    /// The stamps of its commands that have run, until they reach the socket; see [SimulatedNode#watched].
+    final Set<Stamp> unanswered = new LinkedHashSet<>();
 
     private final ArrayDeque<Piece> pieces = new ArrayDeque<>();
     private long pieceOffset;
@@ -231,7 +236,9 @@ final class SimulatedClient {
         if (!node.log.isSafe(stamp.offset())) {
             fail("a reply leaves before its commit: " + this);
         }
-        if (stamp.needsLease() && !node.log.hasLease) {
+        unanswered.remove(stamp);
+        // In lossless mode, the commit is proof enough.
+        if (stamp.needsLease() && !node.log.hasLease && !node.log.isLossless()) {
             fail("a reply leaves without the lease: " + this);
         }
         if (stamp.number() != 0 && stamp.number() != replies + 1) {
@@ -264,8 +271,14 @@ final class SimulatedClient {
     void onClosed() {
         // The loop reports the cause of an internal error.
         boolean isAnswered = plan.rounds == 1 && replies == plan.round.size();
+        boolean isAborted =
+                node.log.isReplaced && connection.closeReason() == CloseReason.UNCONFIRMED_WRITES;
+        if (isAborted && socket.hasDroppedBytes) {
+            fail("replies that were let go are dropped: " + this);
+        }
         if (!isGone
                 && !isAnswered
+                && !isAborted
                 && plan.isHealthy()
                 && connection.closeReason() != CloseReason.INTERNAL_ERROR) {
             fail(

@@ -64,7 +64,7 @@ final class SimulatedCommands implements Guards {
 
     /// Knows the length of its reply beforehand, as GET does.
     private void read(CommandContext ctx, Args args, ReplyWriter reply) {
-        value(reply, new Stamp(args.intAt(2), node.log.offset(), false), args.intAt(3));
+        value(ctx, reply, new Stamp(args.intAt(2), node.log.offset(), false), args.intAt(3));
     }
 
     /// Learns it while it writes, as HGETALL does.
@@ -73,13 +73,13 @@ final class SimulatedCommands implements Guards {
         int elements = args.intAt(3) / ELEMENT_BYTES * 15 / 16;
         reply.array(elements);
         for (int i = 0; i < elements; i++) {
-            value(reply, new Stamp(args.intAt(2), node.log.offset(), false), ELEMENT_BYTES);
+            value(ctx, reply, new Stamp(args.intAt(2), node.log.offset(), false), ELEMENT_BYTES);
         }
     }
 
     /// Any write. Further arguments make it an upload.
     private void pop(CommandContext ctx, Args args, ReplyWriter reply) {
-        value(reply, new Stamp(args.intAt(2), node.log.offset() + 1, true), args.intAt(3));
+        value(ctx, reply, new Stamp(args.intAt(2), node.log.offset() + 1, true), args.intAt(3));
         ctx.changed();
     }
 
@@ -94,7 +94,7 @@ final class SimulatedCommands implements Guards {
             ctx.busyScript().ended();
         }
         ctx.changed();
-        value(reply, new Stamp(args.intAt(2), node.log.offset() + 1, true), args.intAt(3));
+        value(ctx, reply, new Stamp(args.intAt(2), node.log.offset() + 1, true), args.intAt(3));
         if (reply.isDropping()) {
             node.scriptReplyDropped(args.intAt(3));
         }
@@ -113,10 +113,11 @@ final class SimulatedCommands implements Guards {
                         args.bytes(2)));
     }
 
-    private void value(ReplyWriter reply, Stamp stamp, int bytes) {
+    private void value(CommandContext ctx, ReplyWriter reply, Stamp stamp, int bytes) {
         long address = node.values.memoryAddress();
         stamp(stamp, address);
         reply.bulk(address, Math.max(Stamp.BYTES, bytes));
+        node.replied(ctx.client(), stamp);
     }
 
     private static void stamp(Stamp stamp, long address) {

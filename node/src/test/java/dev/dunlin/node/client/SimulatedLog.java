@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.client;
 
+import dev.dunlin.base.cluster.LogPosition;
+import dev.dunlin.clusterbus.engine.InDoubtWrites;
+import dev.dunlin.clusterbus.model.CommittedLog;
+import dev.dunlin.clusterbus.model.Lineage;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.log.WriteLog;
 import dev.dunlin.node.durability.CommitProgress;
 import dev.dunlin.node.durability.DiskProgress;
 import dev.dunlin.node.durability.PrimaryLease;
 import dev.dunlin.node.durability.ReplyBarrier;
+import java.util.List;
 
 /// The log of a simulated node, with its disk, its replicas and its lease. Each write advances the offset by one.
 final class SimulatedLog implements WriteLog, DiskProgress, CommitProgress, PrimaryLease {
@@ -17,12 +22,22 @@ final class SimulatedLog implements WriteLog, DiskProgress, CommitProgress, Prim
         LOSSLESS
     }
 
+    private static final String HISTORY = "old";
+
     final Mode mode;
     boolean hasLease = true;
     boolean hangs;
 
     /// A planted bug: the node is told that all writes are committed.
     boolean reportsAllCommitted;
+
+    /// A planted bug: the node is told that the new primary has all its writes.
+    boolean reportsNoFork;
+
+    final InDoubtWrites inDoubt = new InDoubtWrites(PERIODS);
+
+    /// Whether another node has the term.
+    boolean isReplaced;
 
     private long offset;
     private long publishedOffset;
@@ -42,7 +57,7 @@ final class SimulatedLog implements WriteLog, DiskProgress, CommitProgress, Prim
 
     /// The disk and the replicas take one step each, in either order. So a commit takes at most two.
     void step(boolean diskFirst) {
-        if (hangs) {
+        if (hangs || isReplaced) {
             return;
         }
         long slower = Math.max(syncedOffset, committedOffset);
@@ -50,12 +65,33 @@ final class SimulatedLog implements WriteLog, DiskProgress, CommitProgress, Prim
         committedOffset = diskFirst ? slower : publishedOffset;
     }
 
+    /// The node loses its term, and its disk goes on hanging.
+    void loseTerm() {
+        isReplaced = true;
+        hasLease = false;
+        inDoubt.endPeriod(HISTORY, offset, committedOffset);
+    }
+
+    /// The new primary has this node's log up to `fork`, and has committed its own up to `committed`.
+    void announce(long fork, long committed) {
+        committedOffset = Math.max(committedOffset, Math.min(fork, committed));
+        var old = new LogPosition(HISTORY, reportsNoFork ? offset : fork);
+        inDoubt.learn(
+                new CommittedLog(
+                        Lineage.of(List.of(new LogPosition("new", committed), old)), committed));
+    }
+
+    long committedOffset() {
+        return committedOffset;
+    }
+
     /// {@return whether a client may learn of the writes up to here}
     boolean isSafe(long shownOffset) {
         return switch (mode) {
             case ASYNC -> true;
             case SYNCED -> shownOffset <= syncedOffset;
-            case LOSSLESS -> shownOffset <= Math.min(syncedOffset, committedOffset);
+            case LOSSLESS ->
+                    shownOffset <= committedOffset && (isReplaced || shownOffset <= syncedOffset);
         };
     }
 
@@ -110,7 +146,36 @@ final class SimulatedLog implements WriteLog, DiskProgress, CommitProgress, Prim
 
     @Override
     public boolean isCommitting() {
-        return isLossless();
+        return isLossless() && !isReplaced;
+    }
+
+    @Override
+    public int period() {
+        return inDoubt.period();
+    }
+
+    @Override
+    public int lastPeriod() {
+        return inDoubt.lastPeriod();
+    }
+
+    @Override
+    public long lastOffset() {
+        return inDoubt.lastOffset();
+    }
+
+    @Override
+    public ReplyBarrier.Decision decide(int period, long wanted) {
+        return switch (inDoubt.outcome(period, wanted)) {
+            case COMMITTED -> ReplyBarrier.Decision.SEND;
+            case IN_DOUBT -> ReplyBarrier.Decision.WAIT;
+            case GIVEN_UP -> ReplyBarrier.Decision.ABORT;
+        };
+    }
+
+    @Override
+    public long revision() {
+        return inDoubt.revision();
     }
 
     @Override
@@ -148,7 +213,7 @@ final class SimulatedLog implements WriteLog, DiskProgress, CommitProgress, Prim
 
     @Override
     public boolean isPrimary() {
-        return true;
+        return !isReplaced;
     }
 
     @Override
@@ -158,6 +223,6 @@ final class SimulatedLog implements WriteLog, DiskProgress, CommitProgress, Prim
 
     @Override
     public boolean mayRecover() {
-        return true;
+        return !isReplaced;
     }
 }

@@ -4,6 +4,8 @@ package dev.dunlin.node.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import dev.dunlin.clusterbus.model.CommittedLog;
+import dev.dunlin.clusterbus.model.Lineage;
 import dev.dunlin.formats.memory.MappedBuffer;
 import dev.dunlin.node.command.CommandHarness;
 import dev.dunlin.node.command.Guards;
@@ -31,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 /// simulated.
 final class SimulatedNode implements AutoCloseable {
     static final int STEP_MS = 20;
+    static final long NODE_TIMEOUT_MS = 2000;
 
     /// The node polls its sockets so often in a step.
     private static final int TURNS_PER_STEP = 5;
@@ -39,7 +42,10 @@ final class SimulatedNode implements AutoCloseable {
     enum Bug {
         NONE,
         SCRIPTS_DO_NOT_ASK,
-        REPLIES_SKIP_COMMIT
+        REPLIES_SKIP_COMMIT,
+        REPLIES_IGNORE_FORK,
+        DOUBT_NEVER_ENDS,
+        OUTCOME_IS_IGNORED
     }
 
     final boolean usesEpoll;
@@ -47,12 +53,17 @@ final class SimulatedNode implements AutoCloseable {
     final SimulatedMemory memory;
     final ClientParts parts;
     final List<SimulatedClient> clients = new ArrayList<>();
+
+    /// The clients whose unanswered commands are tracked.
+    final List<SimulatedClient> watched = new ArrayList<>();
+
     final ByteBuf receiveBuffer = MappedBuffer.allocate(64 << 10);
 
     /// The source of all values. Only its first page is ever written.
     final ByteBuf values = MappedBuffer.allocate(1 << 28);
 
     private final Random random;
+    private final Bug bug;
     private final SimulatedLoop loop = new SimulatedLoop(this::pollSockets);
     private final Services services;
     private final List<SimulatedClient> sending = new ArrayList<>();
@@ -96,6 +107,8 @@ final class SimulatedNode implements AutoCloseable {
         this.memory = memory;
         this.log = log;
         log.reportsAllCommitted = bug == Bug.REPLIES_SKIP_COMMIT;
+        log.reportsNoFork = bug == Bug.REPLIES_IGNORE_FORK;
+        this.bug = bug;
         var commands = new SimulatedCommands(this);
         CommandTable table = commands.table(bug != Bug.SCRIPTS_DO_NOT_ASK);
         var pubSub =
@@ -130,6 +143,15 @@ final class SimulatedNode implements AutoCloseable {
         ClientWait wait = client.blocked();
         if (wait != null) {
             wait.cancel();
+        }
+    }
+
+    /// Notes that a command of this client has replied with a stamp.
+    void replied(Client client, Stamp stamp) {
+        for (SimulatedClient each : watched) {
+            if (each.connection.client() == client && stamp.number() != 0) {
+                each.unanswered.add(stamp);
+            }
         }
     }
 
@@ -186,6 +208,12 @@ final class SimulatedNode implements AutoCloseable {
 
     /// The duties of a node that concern clients, in their order.
     private void tick() {
+        if (bug == Bug.OUTCOME_IS_IGNORED) {
+            log.inDoubt.learn(new CommittedLog(Lineage.NONE, 0));
+        }
+        if (bug != Bug.DOUBT_NEVER_ENDS) {
+            log.inDoubt.tick(NODE_TIMEOUT_MS, nowMs());
+        }
         services.runner.checkBlocked(loop.unixMs());
         memory.account.tick();
         parts.memory.tick();

@@ -32,6 +32,9 @@ final class SimulatedSocket implements ClientSocket {
     private boolean closesWhenSent;
     private boolean isClosed;
 
+    /// Whether it was closed before the kernel had taken all bytes.
+    boolean hasDroppedBytes;
+
     SimulatedSocket(SimulatedClient peer, SimulatedNode node) {
         this.peer = peer;
         this.node = node;
@@ -179,6 +182,7 @@ final class SimulatedSocket implements ClientSocket {
     @Override
     public void close() {
         isClosed = true;
+        hasDroppedBytes |= !unsent.isEmpty();
         while (!unsent.isEmpty()) {
             releaseFirst();
         }

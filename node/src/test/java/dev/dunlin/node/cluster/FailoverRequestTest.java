@@ -66,7 +66,8 @@ class FailoverRequestTest {
                         null,
                         null,
                         null,
-                        false);
+                        false,
+                        null);
         var answer = new CompletableFuture<String>();
         FailoverRequest.send(
                 loop,

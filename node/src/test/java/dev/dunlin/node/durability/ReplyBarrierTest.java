@@ -28,6 +28,47 @@ class ReplyBarrierTest {
         boolean screensReads;
         boolean timedOut;
         int readWaits;
+        int period;
+        long lastOffset;
+
+        /// What is known about the period that has ended.
+        long survived;
+
+        long possible;
+
+        void loseTerm() {
+            committing = false;
+            lossless = true;
+            period++;
+            lastOffset = logOffset;
+            survived = committed;
+            possible = logOffset;
+        }
+
+        @Override
+        public int period() {
+            return period;
+        }
+
+        @Override
+        public int lastPeriod() {
+            return period - 1;
+        }
+
+        @Override
+        public long lastOffset() {
+            return lastOffset;
+        }
+
+        @Override
+        public ReplyBarrier.Decision decide(int ended, long offset) {
+            return offset <= survived ? SEND : offset <= possible ? WAIT : ABORT;
+        }
+
+        @Override
+        public long revision() {
+            return period;
+        }
 
         @Override
         public void countReadWait() {
@@ -283,12 +324,16 @@ class ReplyBarrierTest {
     }
 
     @Test
-    void givenAWokenClient_whenTheTermIsLostBeforeItsReplyIsMade_thenTheReplyIsAborted() {
-        facts.lossless = true;
+    void givenAWokenClient_whenTheTermIsLostBeforeItsReplyIsMade_thenItDependsOnTheOldLog() {
         facts.logOffset += 10;
-        facts.durableOffset += 10;
+        facts.loseTerm();
+        facts.logOffset = 50;
 
-        assertThat(barrier.checkWrites(barrier.laterDependence(true, true))).isEqualTo(ABORT);
+        long woken = barrier.laterDependence(true, true);
+
+        assertThat(barrier.checkWrites(woken)).isEqualTo(WAIT);
+        facts.possible = facts.survived;
+        assertThat(barrier.checkWrites(woken)).isEqualTo(ABORT);
     }
 
     @Test
@@ -312,9 +357,9 @@ class ReplyBarrierTest {
         assertThat(barrier.mayShowUncommitted(screened)).as("in a later stall").isTrue();
 
         facts.screensReads = false;
-        facts.committing = false;
+        facts.loseTerm();
         assertThat(barrier.mayShowUncommitted(earlier)).isTrue();
-        assertThat(barrier.checkWrites(barrier.commitDependence())).isEqualTo(ABORT);
+        assertThat(barrier.checkWrites(barrier.commitDependence())).isEqualTo(WAIT);
     }
 
     @Test
@@ -331,17 +376,54 @@ class ReplyBarrierTest {
     }
 
     @Test
-    void givenWaitingReplies_whenTheTermIsLost_thenOnlyUncommittedOnesAreAborted() {
+    void givenWaitingReplies_whenTheTermIsLost_thenTheyWaitForTheOutcomeAndNotForTheDisk() {
         facts.committing = true;
         long before = read();
         long write = write();
         long after = read();
 
-        facts.committing = false;
+        long last = write();
+
+        facts.loseTerm();
 
         assertThat(barrier.checkWrites(before)).isEqualTo(SEND);
-        assertThat(barrier.checkWrites(write)).isEqualTo(ABORT);
-        assertThat(barrier.checkWrites(after)).isEqualTo(ABORT);
+        assertThat(barrier.checkWrites(write)).isEqualTo(WAIT);
+        assertThat(barrier.obstacle(after)).isEqualTo(ReplyBarrier.Obstacle.COMMIT);
+        facts.survived += 10;
+        facts.possible = facts.survived;
+        assertThat(barrier.checkWrites(write)).isEqualTo(SEND);
+        assertThat(barrier.checkWrites(after)).isEqualTo(SEND);
+        assertThat(barrier.checkWrites(last)).isEqualTo(ABORT);
+    }
+
+    @Test
+    void givenAnUndoneWrite_whenTheNodeLeadsAgainAndCommitsItsOffset_thenItIsStillAborted() {
+        facts.committing = true;
+        long undone = write();
+        facts.loseTerm();
+        facts.possible = facts.survived;
+        facts.logOffset = facts.survived;
+
+        facts.committing = true;
+        long other = write();
+        facts.committed = facts.logOffset;
+        facts.durableOffset = facts.logOffset;
+
+        assertThat(barrier.checkWrites(other)).isEqualTo(SEND);
+        assertThat(barrier.checkWrites(undone)).isEqualTo(ABORT);
+    }
+
+    @Test
+    void givenAWaitingWrite_whenTheModeIsSwitchedOff_thenItStillWaitsForTheDisk() {
+        facts.committing = true;
+        long write = write();
+
+        facts.loseTerm();
+        facts.lossless = false;
+        facts.survived = facts.logOffset;
+
+        assertThat(barrier.checkWrites(write)).isEqualTo(WAIT);
+        assertThat(barrier.obstacle(write)).isEqualTo(ReplyBarrier.Obstacle.DISK);
     }
 
     @Test

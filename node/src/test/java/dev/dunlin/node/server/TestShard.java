@@ -7,6 +7,7 @@ import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Opened;
 import dev.dunlin.testkit.Ports;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -14,6 +15,8 @@ import java.util.function.IntFunction;
 /// Three nodes of one shard with all further ports, inside the test's process. The first begins as the primary.
 public final class TestShard {
     public final Opened<Node> nodes = new Opened<>();
+    public final List<FaultyDisk> disks =
+            List.of(new FaultyDisk(), new FaultyDisk(), new FaultyDisk());
     public final List<Integer> primaryPorts = new ArrayList<>();
     public final List<Integer> replicaPorts = new ArrayList<>();
     public final List<Integer> sentinelPorts = new ArrayList<>();
@@ -25,9 +28,10 @@ public final class TestShard {
             primaryPorts.add(Ports.free());
             replicaPorts.add(Ports.free());
             sentinelPorts.add(Ports.free());
-            nodes.add(
-                    TestNodes.clustered(
+            var settings =
+                    TestNodes.settings(
                             dir.resolve("node" + i),
+                            "cluster-enabled yes",
                             "cluster-voters all",
                             "cluster-node-timeout " + nodeTimeoutMs,
                             "repl-diskless-sync-delay 0",
@@ -36,7 +40,10 @@ public final class TestShard {
                             "primary-port " + primaryPorts.get(i),
                             "replica-port " + replicaPorts.get(i),
                             "sentinel-port " + sentinelPorts.get(i),
-                            directives.apply(i)));
+                            directives.apply(i));
+            nodes.add(
+                    TestNodes.ready(
+                            Node.start(settings, () -> {}, disks.get(i), InstantSource.system())));
         }
         ask(nodes.getFirst(), "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
         TestNodes.meet(nodes);

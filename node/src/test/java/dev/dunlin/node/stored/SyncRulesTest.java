@@ -52,7 +52,8 @@ class SyncRulesTest {
                 null,
                 null,
                 null,
-                false);
+                false,
+                null);
     }
 
     private static NodeView heard(int number, ConfigurationStamp stamp) {

@@ -51,7 +51,8 @@ public final class ClusterViews {
                 null,
                 null,
                 null,
-                false);
+                false,
+                null);
     }
 
     public static ClusterView of(

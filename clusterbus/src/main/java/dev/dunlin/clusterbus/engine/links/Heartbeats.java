@@ -24,6 +24,7 @@ import dev.dunlin.clusterbus.wire.ext.HistoryExt;
 import dev.dunlin.clusterbus.wire.ext.HostnameExt;
 import dev.dunlin.clusterbus.wire.ext.HumanNodenameExt;
 import dev.dunlin.clusterbus.wire.ext.IdentityExt;
+import dev.dunlin.clusterbus.wire.ext.LineageExt;
 import dev.dunlin.clusterbus.wire.ext.LocationExt;
 import dev.dunlin.clusterbus.wire.ext.PingExtension;
 import dev.dunlin.clusterbus.wire.ext.ShardIdExt;
@@ -304,6 +305,12 @@ public final class Heartbeats {
             extensions.add(
                     new HistoryExt(
                             core.position().epoch(), core.status.link() == HostStatus.Link.UP));
+        }
+        if (receiver.header.isKeeperCapable
+                && myself.isPrimary()
+                && receiver.shardId().equals(myself.shardId())
+                && !core.inSync.lineage().forks().isEmpty()) {
+            extensions.add(new LineageExt(core.inSync.lineage()));
         }
         if (receiver.header.isKeeperCapable && !myself.details.location.equals(Location.UNKNOWN)) {
             extensions.add(new LocationExt(myself.details.location));

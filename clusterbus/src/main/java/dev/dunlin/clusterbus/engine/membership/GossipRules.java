@@ -9,8 +9,10 @@ import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.model.AnnouncedSize;
 import dev.dunlin.clusterbus.model.ClientEndpoints;
+import dev.dunlin.clusterbus.model.CommittedLog;
 import dev.dunlin.clusterbus.model.IdentityRecord;
 import dev.dunlin.clusterbus.model.InternalSecret;
+import dev.dunlin.clusterbus.model.Lineage;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.wire.Gossip;
@@ -24,6 +26,7 @@ import dev.dunlin.clusterbus.wire.ext.HostnameExt;
 import dev.dunlin.clusterbus.wire.ext.HumanNodenameExt;
 import dev.dunlin.clusterbus.wire.ext.IdentityExt;
 import dev.dunlin.clusterbus.wire.ext.InternalSecretExt;
+import dev.dunlin.clusterbus.wire.ext.LineageExt;
 import dev.dunlin.clusterbus.wire.ext.LocationExt;
 import dev.dunlin.clusterbus.wire.ext.PingExtension;
 import dev.dunlin.clusterbus.wire.ext.ShardIdExt;
@@ -112,6 +115,7 @@ public final class GossipRules {
     public void extensions(Node sender, Gossip gossip, boolean couldAnnounce) {
         boolean replicated = sender.details.replicates();
         sender.details.history = null;
+        sender.details.log = null;
         // A Dunlin node announces nothing about itself until it has heard from us.
         boolean announces = gossip.extensions().size() > (gossip.summary() == null ? 0 : 1);
         if (!sender.header.isKeeperCapable || announces) {
@@ -124,6 +128,7 @@ public final class GossipRules {
         String hostname = null;
         String nodename = null;
         InternalSecret secret = null;
+        Lineage lineage = Lineage.NONE;
         ClientEndpoints endpoints = ClientEndpoints.NONE;
         sender.details.location = Location.UNKNOWN;
         sender.details.announcesIdentity = false;
@@ -135,6 +140,7 @@ public final class GossipRules {
                 case InternalSecretExt(InternalSecret announced) -> secret = announced;
                 case SizeExt(long keys) ->
                         sender.details.size = new AnnouncedSize(keys, core.nowMs);
+                case LineageExt(Lineage announced) -> lineage = announced;
                 case HistoryExt history -> sender.details.history = history;
                 case LocationExt(Location location) -> sender.details.location = location;
                 case EndpointsExt(ClientEndpoints announced) -> endpoints = announced;
@@ -144,6 +150,7 @@ public final class GossipRules {
                 case ClusterSummaryExt _ -> {}
             }
         }
+        sender.details.log = new CommittedLog(lineage, sender.header.committedOffset());
         names(sender, hostname, nodename);
         if (!Objects.equals(sender.details.internalSecret, secret)
                 || !sender.details.endpoints.equals(endpoints)

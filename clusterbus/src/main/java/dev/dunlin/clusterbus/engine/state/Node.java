@@ -296,7 +296,8 @@ public final class Node implements Comparable<Node> {
                             details.size,
                             has(NodeFlags.NOADDR) ? lookup.lostAddress : null,
                             restart.position,
-                            header.offsetIsCommitted);
+                            header.offsetIsCommitted,
+                            details.log);
         }
         return view;
     }

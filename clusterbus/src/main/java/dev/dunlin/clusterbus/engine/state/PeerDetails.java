@@ -5,6 +5,7 @@ import dev.dunlin.base.config.ConfigurationStamp;
 import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.model.AnnouncedSize;
 import dev.dunlin.clusterbus.model.ClientEndpoints;
+import dev.dunlin.clusterbus.model.CommittedLog;
 import dev.dunlin.clusterbus.model.InternalSecret;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.wire.ext.HistoryExt;
@@ -20,6 +21,9 @@ public final class PeerDetails {
     /// What its last heartbeat said about that offset; null unless it is a Dunlin replica of our
     /// shard.
     public @Nullable HistoryExt history;
+
+    /// What its last heartbeat said about its log. Both parts are from that one message. It is not stored.
+    public @Nullable CommittedLog log;
 
     /// What its last heartbeat said about its zone and machine. It is not stored.
     public Location location = Location.UNKNOWN;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.state;
 
+import dev.dunlin.clusterbus.engine.CommitTracker;
 import dev.dunlin.clusterbus.engine.VoterSet;
 import dev.dunlin.clusterbus.wire.BusHeader;
 import dev.dunlin.clusterbus.wire.MessageFlags;
@@ -75,6 +76,11 @@ public final class PeerHeader {
             laterOffset = offset;
             laterMs = nowMs;
         }
+    }
+
+    /// {@return what its last message said it has committed, or [CommitTracker#NOTHING]}
+    public long committedOffset() {
+        return offsetIsCommitted ? offset : CommitTracker.NOTHING;
     }
 
     void epochIsInSave(long number) {

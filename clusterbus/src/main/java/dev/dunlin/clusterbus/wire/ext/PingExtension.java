@@ -9,6 +9,7 @@ public sealed interface PingExtension
                 ShardIdExt,
                 InternalSecretExt,
                 HistoryExt,
+                LineageExt,
                 LocationExt,
                 EndpointsExt,
                 SizeExt,

@@ -119,13 +119,13 @@ class LosslessStallTest {
     }
 
     @Test
-    void givenAPrimary_whenItsDiskHangs_thenItsReplicaTakesOverAndClientsAreRedirected()
+    void givenAPrimary_whenItsDiskHangs_thenItsReplicaTakesOverAndTheWaitingWriteIsAnswered()
             throws Exception {
         cluster.disk(0).syncMayEnd = new CountDownLatch(1);
         try (var writer = cluster.connect(0)) {
             writer.send("SET " + NEW + " waits\r\n");
 
-            assertThat(writer.untilClosed()).isEmpty();
+            assertThat(writer.reply()).isEqualTo("+OK");
         }
 
         assertThat(cluster.run(List.of(3), "SET", NEW, "later")).isEqualTo("+OK");
@@ -149,7 +149,7 @@ class LosslessStallTest {
 
             cluster.run(List.of(3), "CLUSTER", "FAILOVER");
 
-            assertThat(writer.untilClosed()).isEmpty();
+            assertThat(writer.reply()).isEqualTo("+OK");
         }
         assertThat(cluster.run(List.of(3), "SET", NEW, "later")).isEqualTo("+OK");
     }

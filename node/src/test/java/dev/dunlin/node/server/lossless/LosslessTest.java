@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.node.server.LosslessCluster;
 import dev.dunlin.node.server.ProcessCluster;
 import dev.dunlin.node.server.RawConnection;
+import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.InfoField;
 import dev.dunlin.testkit.Needs;
@@ -56,7 +57,7 @@ class LosslessTest {
 
     @Test
     void
-            givenAnUncommittedWrite_whenClientsReadPopAndSubscribeAndTheShardFailsOver_thenNobodyHasSeenIt()
+            givenAnUncommittedWrite_whenClientsReadPopAndSubscribeAndTheShardFailsOver_thenTheySeeItWhenTheNewPrimaryCommits()
                     throws Exception {
         LosslessCluster cluster = start("always");
         cluster.keepSlowReplicas();
@@ -88,12 +89,20 @@ class LosslessTest {
 
             assertThat(cache.call("CLIENT", "DURABILITY", "OFF")).isEqualTo("+OK");
             assertThat(cache.call("GET", KEY)).isEqualTo("$paid");
+            Await.until("the replica has it", () -> cluster.ask(3, "DBSIZE").equals(":1"));
             operator.send("CLUSTER FAILOVER FORCE\r\n");
-            for (RawConnection waiting : List.of(reader, popper, listener)) {
-                assertThat(waiting.untilClosed()).isEmpty();
-            }
-            assertThat(writer.untilClosed()).doesNotContain("*3");
+            TestNodes.awaitInfo(cluster.node(0), "role", "slave");
+            assertThat(List.of(reader, popper, listener, writer, remote))
+                    .noneMatch(waiting -> waiting.hasReplyWithin(1));
+
             cluster.disk(3).syncMayEnd.countDown();
+
+            assertThat(reader.reply()).isEqualTo("$paid");
+            assertThat(popper.reply()).endsWith("$job]");
+            assertThat(listener.reply()).endsWith("$set]");
+            writer.skipReplies(4);
+            assertThat(writer.reply()).isEqualTo("[:0 +OK :1]");
+            assertThat(remote.reply()).isEqualTo("[$message $news $paid]");
             cluster.run(List.of(3), "SET", KEY, "later");
             cluster.ask(0, "PUBLISH", "news", "later");
             assertThat(remote.reply()).isEqualTo("[$message $news $later]");
