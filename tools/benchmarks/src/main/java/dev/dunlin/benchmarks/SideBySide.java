@@ -109,6 +109,7 @@ import picocli.CommandLine.Spec;
             "  bench --test bgsave,rewrite                       what a snapshot costs those who write meanwhile",
             "  bench --test load,aof                             coming back with five million keys; writes with fsync",
             "  bench --test lossless --beside redis-8.8          lossless mode beside WAITAOF and async mode; reads on a slow disk",
+            "  bench --test once                                 lossless writes with and without request ids",
             "  bench --server a=redis-server --server b=redis-server --quick",
             "                                                    the null experiment: ratios must be near 1.00",
             "  bench --beside valkey-9.1,redis-8.2               judged by the better of these programs",

@@ -48,6 +48,8 @@ public enum Command {
     SET_WAITAOF       ("+:*",   "SET",             request("SET", number("key:"), VALUE), request("WAIT", "1", "0"), request("WAITAOF", "1", "1", "0")),
     /// The same promise, from one wait that all clients share: see [SharedWait].
     SET_SHARED_WAITAOF("+",     "SET",             request("SET", number("key:"), VALUE)),
+    /// What a package for exactly-once writes sends.
+    SET_ONCE          ("+",     "SET",             request("ONCE", "SEQ", new Word.Sequence(), "SET", number("key:"), VALUE)),
     /// What a cache gets: nine GET for each SET with a TTL, on keys with a Zipf distribution.
     MIXED             ("+$",    null,              mostlyReads()),
 
@@ -137,6 +139,7 @@ public enum Command {
         return name().startsWith("FILL_")
                 || this == SET_WAITAOF
                 || this == SET_SHARED_WAITAOF
+                || this == SET_ONCE
                 || this == MIXED;
     }
 

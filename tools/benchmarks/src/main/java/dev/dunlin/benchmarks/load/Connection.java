@@ -19,6 +19,7 @@ final class Connection {
     private boolean waitsForRoom;
     private int pendingReplies;
     private long startedNanos;
+    private long batches;
 
     Connection(Poller poller, int port, int token, RequestBatch batch, Workload workload)
             throws IOException {
@@ -51,6 +52,7 @@ final class Connection {
         pendingReplies = count;
         startedNanos = nowNanos;
         sentBytes = 0;
+        batch.sequence(requests, ++batches);
         send();
     }
 

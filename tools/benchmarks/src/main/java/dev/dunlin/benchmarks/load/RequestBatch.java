@@ -9,6 +9,8 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 
 /// The requests of one pipeline as bytes, encoded once, and the places in them where a key's digits go.
 ///
@@ -25,12 +27,18 @@ final class RequestBatch {
             ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
     private static final int[] DIGITS = digits();
     private static final int NO_FIELD = -1;
+    private static final int NUMBER_AFTER_SESSION = NUMBER_DIGITS + ":1".length();
+    private static final AtomicLong SESSIONS = new AtomicLong();
 
     private final byte[] bytes;
     private final int[] keyOffsets;
     private final int[] fieldOffsets;
 
-    private RequestBatch(byte[] bytes, int[] keyOffsets, int[] fieldOffsets) {
+    /// Where the session of each [Word.Sequence] begins. Its number follows after [#NUMBER_AFTER_SESSION] bytes.
+    private final int[] sessionOffsets;
+
+    private RequestBatch(byte[] bytes, int[] keyOffsets, int[] fieldOffsets, int[] sessionOffsets) {
+        this.sessionOffsets = sessionOffsets;
         this.bytes = bytes;
         this.keyOffsets = keyOffsets;
         this.fieldOffsets = fieldOffsets;
@@ -50,7 +58,8 @@ final class RequestBatch {
         return new RequestBatch(
                 encoder.out.toByteArray(),
                 Arrays.copyOf(encoder.keyOffsets, encoder.count),
-                Arrays.copyOf(encoder.fieldOffsets, encoder.count));
+                Arrays.copyOf(encoder.fieldOffsets, encoder.count),
+                encoder.sessionOffsets.build().toArray());
     }
 
     int size() {
@@ -64,6 +73,16 @@ final class RequestBatch {
 
     void copyTo(MemorySegment target) {
         MemorySegment.copy(bytes, 0, target, ValueLayout.JAVA_BYTE, 0, bytes.length);
+        for (int offset : sessionOffsets) {
+            write(target, offset, SESSIONS.incrementAndGet());
+        }
+    }
+
+    /// Gives the requests of a copy this position in their sessions, if they have ids.
+    void sequence(MemorySegment copy, long number) {
+        for (int offset : sessionOffsets) {
+            write(copy, offset + NUMBER_AFTER_SESSION, number);
+        }
     }
 
     /// Writes `number` into the `index`-th place of a copy.
@@ -74,11 +93,14 @@ final class RequestBatch {
             inKey = number / 10;
             copy.set(ValueLayout.JAVA_BYTE, field, (byte) ('0' + number % 10));
         }
-        int at = keyOffsets[index];
-        long high = inKey / GROUP;
+        write(copy, keyOffsets[index], inKey);
+    }
+
+    private static void write(MemorySegment copy, int at, long number) {
+        long high = number / GROUP;
         copy.set(FOUR_DIGITS, at, DIGITS[(int) (high / GROUP)]);
         copy.set(FOUR_DIGITS, at + 4L, DIGITS[(int) (high % GROUP)]);
-        copy.set(FOUR_DIGITS, at + 8L, DIGITS[(int) (inKey % GROUP)]);
+        copy.set(FOUR_DIGITS, at + 8L, DIGITS[(int) (number % GROUP)]);
     }
 
     /// Each number below 10,000 as four ASCII digits in one integer.
@@ -101,6 +123,7 @@ final class RequestBatch {
         private int[] keyOffsets = new int[16];
         private int[] fieldOffsets = new int[16];
         private int count;
+        private final IntStream.Builder sessionOffsets = IntStream.builder();
 
         Encoder(Workload workload) {
             this.workload = workload;
@@ -124,6 +147,12 @@ final class RequestBatch {
                 case Word.Value.DOCUMENT -> bulk(Documents.order(value.length).getBytes(US_ASCII));
                 case Word.Digits(String prefix) -> number(prefix);
                 case Word.TenthOfNumber(String prefix) -> number(prefix);
+                case Word.Sequence _ -> {
+                    String zeros = "0".repeat(NUMBER_DIGITS);
+                    String id = zeros + ":1" + zeros + ":" + System.currentTimeMillis();
+                    bulk(id.getBytes(US_ASCII));
+                    sessionOffsets.add(out.size() - 2 - id.length());
+                }
                 case Word.LastDigit(String prefix) -> {
                     bulk((prefix + "0").getBytes(US_ASCII));
                     // The digit is the last byte before the line end.

@@ -22,6 +22,9 @@ sealed interface Word {
     /// A prefix and the last digit of the number before.
     record LastDigit(String prefix) implements Word {}
 
+    /// The id of ONCE SEQ. Each request of a pipeline has a session of its own, whose number rises with each batch.
+    record Sequence() implements Word {}
+
     static Word text(String text) {
         return new Text(text);
     }

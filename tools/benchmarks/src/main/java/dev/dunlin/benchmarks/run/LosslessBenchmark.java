@@ -65,10 +65,63 @@ final class LosslessBenchmark {
             try {
                 return measure(specs, clients.isEmpty() ? CLIENTS : clients, disk);
             } finally {
-                for (Shard shard : shards.reversed()) {
-                    shard.close();
-                }
+                closeShards();
             }
+        }
+    }
+
+    /// Measures what request ids cost at the strength `disk`, and compares requests without ids with those of other builds.
+    ///
+    /// @param specs the servers, the judged one last
+    List<DurableWrites> runWithIds(List<ServerSpec> specs)
+            throws IOException, InterruptedException {
+        report.note("");
+        if (!ServerProcess.isDunlin(specs.getLast())) {
+            report.note("once: skipped, because " + specs.getLast().name() + " has no request ids");
+            return List.of();
+        }
+        try {
+            List<Contender> plain = new ArrayList<>();
+            for (ServerSpec spec : specs) {
+                if (!ServerProcess.isDunlin(spec)) {
+                    continue;
+                }
+                Shard shard = formSyncing(spec);
+                shard.makeLossless();
+                plain.add(Contender.of(shard.primary()));
+            }
+            for (Shard shard : shards) {
+                shard.awaitWarm();
+            }
+            return compareIds(plain);
+        } finally {
+            closeShards();
+        }
+    }
+
+    private List<DurableWrites> compareIds(List<Contender> plain) throws IOException {
+        List<Workload> cells = new ArrayList<>();
+        cells.add(
+                new Workload(Command.SET, PIPELINE, PIPELINED_CLIENTS, VALUE_BYTES, effort.keys()));
+        CLIENTS.reversed()
+                .forEach(count ->
+                        cells.add(new Workload(Command.SET, 1, count, VALUE_BYTES, effort.keys())));
+        List<ThroughputResult> results = new ArrayList<>();
+        if (plain.size() > 1) {
+            report.note("one replica, strength disk, without ids, beside other builds");
+            results.addAll(new ThroughputBenchmark(pinning, effort, plain).runAll(cells, report));
+        }
+        report.note("one replica, strength disk, with ids, beside the same requests without");
+        var withIds = new Contender("with ids", plain.getLast().server(), Command.SET_ONCE);
+        results.addAll(
+                new ThroughputBenchmark(pinning, effort, List.of(plain.getLast(), withIds))
+                        .runAll(cells, report));
+        return results.stream().map(result -> new DurableWrites("always", result)).toList();
+    }
+
+    private void closeShards() throws IOException {
+        for (Shard shard : shards.reversed()) {
+            shard.close();
         }
     }
 

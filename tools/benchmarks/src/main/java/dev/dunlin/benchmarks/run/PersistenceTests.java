@@ -19,9 +19,10 @@ public final class PersistenceTests {
     private static final String LOAD = "load";
     private static final String AOF = "aof";
     private static final String LOSSLESS = "lossless";
+    private static final String ONCE = "once";
 
     /// What `--test` calls them.
-    public static final List<String> NAMES = List.of(BGSAVE, REWRITE, LOAD, AOF, LOSSLESS);
+    public static final List<String> NAMES = List.of(BGSAVE, REWRITE, LOAD, AOF, LOSSLESS, ONCE);
 
     private static final int CLIENTS = 50;
     private static final List<Integer> PIPELINES = List.of(1, 16);
@@ -80,8 +81,11 @@ public final class PersistenceTests {
                 asksFor.test(LOSSLESS)
                         ? new LosslessBenchmark(pinning, effort, report).run(specs, clients)
                         : LosslessBenchmark.Result.NONE;
-        return new PersistenceResult(
-                background, loads, writes, lossless.writes(), lossless.reads());
+        List<DurableWrites> committed = new ArrayList<>(lossless.writes());
+        if (asksFor.test(ONCE)) {
+            committed.addAll(new LosslessBenchmark(pinning, effort, report).runWithIds(specs));
+        }
+        return new PersistenceResult(background, loads, writes, committed, lossless.reads());
     }
 
     /// {@return the directives for an append-only file that is never rewritten}
