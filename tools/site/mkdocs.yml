@@ -62,6 +62,7 @@ nav:
       - From a hosted Redis: docs/start/from-hosted-redis.md
   - Build an application:
       - Connecting: docs/applications/connecting.md
+      - Exactly-once writes: docs/applications/exactly-once.md
       - Guarantees: docs/applications/guarantees.md
       - Lossless mode: docs/applications/lossless.md
       - One shard: docs/applications/one-shard.md
