@@ -160,6 +160,7 @@ final class NodeMetrics {
                 "Keys that have a TTL.");
         page.counter("redis_keyspace_hits_total", info.number("keyspace_hits"), "Reads that found their key.");
         page.counter("redis_keyspace_misses_total", info.number("keyspace_misses"), "Reads that did not find their key.");
+        page.counter("dunlin_repeated_requests_total", info.number("repeated_requests"), "Requests with an id that had run already, and got their stored reply.");
         page.counter("redis_expired_keys_total", info.number("expired_keys"), "Keys that were deleted because they expired.");
         page.counter("redis_evicted_keys_total", info.number("evicted_keys"), "Keys that were deleted to stay below maxmemory.");
     }
@@ -172,6 +173,8 @@ final class NodeMetrics {
         page.gauge("redis_config_maxmemory", memory.max(), "The same as redis_memory_max_bytes.");
         page.gauge("redis_total_system_memory_bytes", memory.system(), "Memory of the machine.");
         page.gauge("redis_mem_clients_normal", memory.normalClients(), "Bytes in the buffers of clients.");
+        page.gauge("dunlin_receipts", memory.receipts(), "Receipts of requests with ids.");
+        page.gauge("dunlin_receipts_bytes", memory.receiptBytes(), "Memory that these receipts take.");
         page.gauge("redis_mem_fragmentation_ratio", memory.fragmentation(), "Resident memory divided by what the process needs.");
         page.gauge("redis_allocator_allocated_bytes", memory.allocated(), "Memory that holds data.");
         page.gauge("redis_allocator_resident_bytes", memory.allocatorResident(), "Memory that was taken from the system for data.");

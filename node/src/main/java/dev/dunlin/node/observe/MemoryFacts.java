@@ -35,6 +35,8 @@ public record MemoryFacts(
         long pendingEntries,
         long freedEntries,
         int defragPercent,
+        long receipts,
+        long receiptBytes,
         Scripts scripts) {
     /// Each size of block has a slab that is only partly used. That is no fragmentation, but it is many times a tiny data set. So
     /// waste is measured against at least this much data.

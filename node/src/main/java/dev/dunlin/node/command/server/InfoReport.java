@@ -69,11 +69,7 @@ public final class InfoReport {
         switch (section) {
             case SERVER -> ServerSection.write(text, ctx, showsCluster);
             case CLIENTS -> ClientsSection.write(text, ctx);
-            case MEMORY -> {
-                MemorySection.write(text, MemorySection.read(ctx));
-                text.field("mem_receipts", ctx.keyspace().receipts().bytes())
-                        .field("receipts", ctx.keyspace().receipts().size());
-            }
+            case MEMORY -> MemorySection.write(text, MemorySection.read(ctx));
             case PERSISTENCE ->
                     PersistenceInfo.write(
                             text, persistence(), services.appendOnly().facts(ctx.steadyMs()));

@@ -68,6 +68,8 @@ public final class MemorySection {
                 keyspace.garbageEntries(),
                 keyspace.freedEntries(),
                 services.stats().defragPercent,
+                keyspace.receipts().size(),
+                keyspace.receipts().bytes(),
                 scripts(ctx));
     }
 
@@ -130,6 +132,8 @@ public final class MemorySection {
                 .field("mem_total_replication_buffers", memory.log())
                 .field("mem_clients_slaves", memory.replicaClients())
                 .field("mem_clients_normal", memory.normalClients())
+                .field("mem_receipts", memory.receiptBytes())
+                .field("receipts", memory.receipts())
                 .field("mem_cluster_links", 0)
                 .field("mem_aof_buffer", 0)
                 .field("mem_allocator", "dunlin-slab")
