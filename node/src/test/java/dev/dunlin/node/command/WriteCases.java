@@ -15,6 +15,7 @@ final class WriteCases {
                     // They have a test of their own.
                     "cluster|flushslot",
                     "trimslots",
+                    "receipts|flush",
                     // They need a cluster. The trials of a standby check what they log.
                     "changefeed|archived",
                     "changefeed|loaded",
