@@ -41,6 +41,7 @@ not_in_nav: |
   /SECURITY.md
   /deploy/README.md
   /deploy/terraform/examples/
+  /sdk/*/README.md
   /tools/
 
 nav:
