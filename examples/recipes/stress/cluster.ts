@@ -12,17 +12,21 @@ export const HOST = '127.0.0.1';
 
 /** A cluster that `bin/lib/scratch-cluster` has started. */
 export class LocalCluster {
+  private isRemoved = false;
+
   constructor(
     private readonly root: string,
     private readonly directory: string,
     readonly port: number,
+    private readonly env = process.env,
   ) {}
 
-  async start(durability: string): Promise<void> {
-    await this.scratch('up', String(this.port), '--durability', durability, '--node-timeout', '3000');
+  async start(durability: string, ...options: string[]): Promise<void> {
+    await this.scratch('up', String(this.port), '--durability', durability, '--node-timeout', '3000', ...options);
   }
 
   async remove(): Promise<void> {
+    this.isRemoved = true;
     await this.scratch('down');
   }
 
@@ -46,11 +50,13 @@ export class LocalCluster {
     );
   }
 
-  private async clusterctl(command: string): Promise<void> {
-    await run(join(this.root, 'clusterctl'), [command, '--dir', this.directory]);
+  async clusterctl(command: string, ...options: string[]): Promise<void> {
+    // After Ctrl-C, `up` would start a new cluster.
+    if (this.isRemoved) throw new Error('the cluster was removed');
+    await run(join(this.root, 'clusterctl'), [command, '--dir', this.directory, ...options], { env: this.env });
   }
 
   private async scratch(command: string, ...options: string[]): Promise<void> {
-    await run(join(this.root, 'bin/lib/scratch-cluster'), [command, this.directory, ...options]);
+    await run(join(this.root, 'bin/lib/scratch-cluster'), [command, this.directory, ...options], { env: this.env });
   }
 }

@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import * as caches from './caches.js';
 import { LocalCluster } from './cluster.js';
+import { runCommand } from './command.js';
 import { Lab } from './lab.js';
 import * as limits from './limits.js';
 import * as locks from './locks.js';
@@ -49,31 +50,9 @@ async function runAll(cluster: LocalCluster, options: Options): Promise<boolean>
   return failed.length === 0;
 }
 
-async function main([root = '.', ...args]: string[]): Promise<number> {
-  let options: Options;
-  try {
-    options = parseOptions(args, NAMES);
-  } catch (error) {
-    console.error(`bin/dev recipes: ${(error as Error).message}\nSee bin/dev recipes --help`);
-    return 2;
-  }
-  if (options.help) {
-    console.log(usage(NAMES));
-    return 0;
-  }
-  const cluster = new LocalCluster(root, join(root, 'target/recipes/cluster'), options.port);
-  const stopped = new Promise<number>((resolve) => {
-    for (const [signal, code] of [['SIGINT', 130], ['SIGTERM', 143]] as const) process.on(signal, () => resolve(code));
-  });
-  try {
-    return await Promise.race([stopped, runAll(cluster, options).then((good) => (good ? 0 : 1))]);
-  } catch (error) {
-    console.error(`bin/dev recipes: ${(error as Error).message}`);
-    return 3;
-  } finally {
-    await cluster.remove();
-  }
-}
+const [root = '.', ...args] = process.argv.slice(2);
 
-// After a signal or an error, clients of the removed cluster would keep the process alive.
-process.exit(await main(process.argv.slice(2)));
+await runCommand('recipes', usage(NAMES), () => parseOptions(args, NAMES), (options) => {
+  const cluster = new LocalCluster(root, join(root, 'target/recipes/cluster'), options.port);
+  return { run: () => runAll(cluster, options), end: () => cluster.remove() };
+});

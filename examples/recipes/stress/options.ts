@@ -42,7 +42,11 @@ export function parseOptions(args: string[], known: string[]): Options {
   const unknown = positionals.find((name) => !known.includes(name));
   if (unknown !== undefined) throw new Error(`unknown recipe '${unknown}'; known: ${known.join(', ')}`);
   if (!DURABILITIES.includes(values.durability)) throw new Error(`--durability is ${DURABILITIES.join(' or ')}`);
-  const port = Number(values.port);
+  return { ...values, port: parsePort(values.port), names: positionals.length > 0 ? positionals : known };
+}
+
+export function parsePort(text: string): number {
+  const port = Number(text);
   if (!Number.isInteger(port) || port < 1025 || port > 55_000) throw new Error('--port must be from 1025 to 55000');
-  return { ...values, port, names: positionals.length > 0 ? positionals : known };
+  return port;
 }

@@ -5,8 +5,12 @@ const DEADLINE_MS = 90_000;
 const POLL_MS = 10;
 
 /** Polls until `attempt` returns something other than false or null. */
-export async function until<T>(what: string, attempt: () => Promise<T | false | null> | T | false | null): Promise<T> {
-  for (const deadline = Date.now() + DEADLINE_MS; Date.now() < deadline; await delay(POLL_MS)) {
+export async function until<T>(
+  what: string,
+  attempt: () => Promise<T | false | null> | T | false | null,
+  pollMs = POLL_MS,
+): Promise<T> {
+  for (const deadline = Date.now() + DEADLINE_MS; Date.now() < deadline; await delay(pollMs)) {
     const result = await attempt();
     if (result !== false && result !== null) return result;
   }
