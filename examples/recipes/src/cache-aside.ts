@@ -20,8 +20,7 @@ const POLL_MS = 20;
 // Takes the mutex, unless another reader has stored a newer entry since ours was read.
 const LOCK = `
 if (redis.call('GET', KEYS[1]) or '') ~= ARGV[1] then return 0 end
-redis.call('SET', KEYS[2], ARGV[2], 'NX', 'PX', ARGV[3])
-return redis.call('GET', KEYS[2]) == ARGV[2] and 1 or 0`;
+return redis.call('SET', KEYS[2], ARGV[2], 'NX', 'PX', ARGV[3]) and 1 or 0`;
 
 const UNLOCK = `if redis.call('GET', KEYS[1]) == ARGV[1] then redis.call('DEL', KEYS[1]) end`;
 

@@ -5,7 +5,7 @@
 // are not stored: read them from the catalogue at checkout.
 //
 // Promise: changes from several tabs or devices do not overwrite each other, because each one writes
-// only its own item. A change sets the quantity instead of adding to it, so it can be sent again.
+// only its own item.
 //
 // Lossless mode: not needed. A failover can undo the last change.
 import type { Cluster } from 'ioredis';

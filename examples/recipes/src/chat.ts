@@ -2,27 +2,21 @@
 // Chat rooms with sharded pub/sub.
 //
 // Keys: `chat:{ROOM}` is a stream with about the last 10,000 messages. The sharded channel of the same
-// name only tells members to read it, and its traffic stays in one shard. `chat:{ROOM}:sent:ID`
-// remembers a message for five minutes, so that it is not added twice.
+// name only tells members to read it, and its traffic stays in one shard.
 //
 // Promise: every member gets every message once, and all get them in the same order. Pub/sub alone
 // drops what is sent while a member reconnects. So members also read the stream every two seconds.
 //
 // Lossless mode: needed for the promise. In asynchronous mode a failover can lose the last messages.
-import { randomUUID } from 'node:crypto';
 import type { Cluster } from 'ioredis';
 
 const POLL_MS = 2000;
 const PAGE = 100;
 
-const SEND = `
-if not redis.call('SET', KEYS[2], '', 'NX', 'EX', 300) then return end
-redis.call('XADD', KEYS[1], 'MAXLEN', '~', 10000, '*', 'text', ARGV[1])
-redis.call('SPUBLISH', KEYS[1], '')`;
-
 export async function send(redis: Cluster, room: string, text: string): Promise<void> {
   const key = `chat:{${room}}`;
-  await redis.eval(SEND, 2, key, `${key}:sent:${randomUUID()}`, text);
+  await redis.xadd(key, 'MAXLEN', '~', 10_000, '*', 'text', text);
+  await redis.spublish(key, '');
 }
 
 /** Shows the room's history and all new messages, until `signal` aborts. Use one client for each room. */

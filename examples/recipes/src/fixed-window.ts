@@ -5,7 +5,7 @@
 // when the key expires.
 //
 // Promise: at most `limit` requests pass in a window, and the window always ends. Around the end of
-// a window, twice the limit can pass in a short time. A command that is sent again counts twice.
+// a window, twice the limit can pass in a short time.
 //
 // Lossless mode: not needed. A failover can let a few more requests pass.
 import type { Cluster } from 'ioredis';

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Idempotency keys: a request that is sent several times takes effect once.
+// Idempotency keys: a request that is sent several times takes effect once. This is for an operation
+// outside Dunlin, such as a call to a bank. For a write to Dunlin itself, `withId` is enough.
 //
-// Keys: `idempotency:KEY` is a hash with a digest of the request, the current claim, and in the end
+// Keys: `idempotency:KEY` is a hash with a digest of the request, the end of the claim, and later
 // the result. It expires after 24 hours. Put the account into KEY, so that customers cannot collide.
 //
 // Promise: one request claims the key and performs the operation. Duplicates get `busy` (HTTP 409)
@@ -13,22 +14,21 @@
 // can still perform it twice, and only a unique constraint in the system of record prevents that.
 //
 // Lossless mode: needed. In asynchronous mode a failover can forget a claim or a result.
-import { createHash, randomUUID } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import type { Cluster } from 'ioredis';
 
 const KEEP_SECONDS = 24 * 60 * 60;
 
 const CLAIM = `
-local digest, owner, untilMs, result =
-  unpack(redis.call('HMGET', KEYS[1], 'digest', 'owner', 'untilMs', 'result'))
+local digest, untilMs, result = unpack(redis.call('HMGET', KEYS[1], 'digest', 'untilMs', 'result'))
 if digest and digest ~= ARGV[1] then return {'mismatch'} end
 if result then return {'done', result} end
 local time = redis.call('TIME')
 local nowMs = time[1] * 1000 + math.floor(time[2] / 1000)
-if owner and owner ~= ARGV[2] and nowMs < tonumber(untilMs) then return {'busy'} end
-redis.call('HSET', KEYS[1], 'digest', ARGV[1], 'owner', ARGV[2], 'untilMs', nowMs + ARGV[3])
-redis.call('EXPIRE', KEYS[1], ARGV[4])
-return {owner and 'again' or 'first'}`;
+if untilMs and nowMs < tonumber(untilMs) then return {'busy'} end
+redis.call('HSET', KEYS[1], 'digest', ARGV[1], 'untilMs', nowMs + ARGV[2])
+redis.call('EXPIRE', KEYS[1], ARGV[3])
+return {untilMs and 'again' or 'first'}`;
 
 const STORE = `
 redis.call('HSETNX', KEYS[1], 'result', ARGV[1])
@@ -49,7 +49,7 @@ type Claim = ['done', string] | ['busy'] | ['mismatch'] | ['first'] | ['again'];
 export async function once(redis: Cluster, id: string, operation: Operation): Promise<Outcome> {
   const key = `idempotency:${id}`;
   const digest = createHash('sha256').update(operation.body).digest('base64');
-  const claim = (await redis.eval(CLAIM, 1, key, digest, randomUUID(), operation.claimMs, KEEP_SECONDS)) as Claim;
+  const claim = (await redis.eval(CLAIM, 1, key, digest, operation.claimMs, KEEP_SECONDS)) as Claim;
   if (claim[0] === 'done') return { state: 'done', result: claim[1] };
   if (claim[0] === 'busy' || claim[0] === 'mismatch') return { state: claim[0] };
 

@@ -5,8 +5,7 @@
 // five minutes. A plain hash of six digits could be reversed by trying them all.
 //
 // Promise: a code is compared at most five times and accepted at most once, also when guesses arrive
-// in parallel. A new code starts a new count, so put a rate limit on `issue`. If the reply to a right
-// code is lost, the user needs a new code.
+// in parallel. A new code starts a new count, so put a rate limit on `issue`.
 //
 // Lossless mode: needed. In asynchronous mode a failover can bring back a used code or attempts.
 import { createHmac, randomInt } from 'node:crypto';

@@ -5,7 +5,7 @@
 // It expires when the bucket would be full again, so idle clients take no memory.
 //
 // Promise: at most `limit` requests pass at once, and the bucket refills by `limit` tokens in
-// `windowMs`. A command that is sent again takes a second token.
+// `windowMs`.
 //
 // Lossless mode: not needed. A failover can let a few more requests pass.
 import type { Cluster } from 'ioredis';

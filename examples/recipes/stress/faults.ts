@@ -21,8 +21,16 @@ export function crashingAfter(redis: Cluster, commands: number): Cluster {
   return intercepted(redis, (command) => (sent++ < commands ? redis.sendCommand(command) : Promise.reject(new Crash())));
 }
 
-/** A client that loses the reply to each command and sends it again, as in a failover. */
-export function resending(redis: Cluster): Cluster {
+/** A client whose connections break just after each command, before its reply, as in a failover. */
+export function losingReplies(redis: Cluster): Cluster {
+  return intercepted(redis, (command) => {
+    process.nextTick(() => redis.nodes('master').forEach((node) => node.status === 'ready' && node.stream.destroy()));
+    return redis.sendCommand(command);
+  });
+}
+
+/** A client that submits each command twice, as when its own caller retries. */
+export function repeating(redis: Cluster): Cluster {
   return intercepted(redis, async (command) => {
     await redis.sendCommand(new Command(command.name, command.args));
     return redis.sendCommand(command);

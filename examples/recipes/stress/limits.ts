@@ -4,19 +4,21 @@ import * as fixed from '../src/fixed-window.js';
 import * as sliding from '../src/sliding-window.js';
 import * as bucket from '../src/token-bucket.js';
 import { approve } from '../src/velocity.js';
-import { crashingAfter, orCrash, resending } from './faults.js';
+import { crashingAfter, losingReplies, orCrash } from './faults.js';
 import type { Lab } from './lab.js';
 import { noneOf, trial, type Finding } from './trial.js';
-import { countOf, until } from './wait.js';
+import { countOf, together, until } from './wait.js';
 
 const LIMIT = 50;
 const DAY_MS = 86_400_000;
 
 type Allow = (redis: Cluster, key: string, limit: number, windowMs: number) => Promise<boolean>;
 
-/** A burst gets exactly the limit. With a short window, a client that was refused passes again. */
+/** A burst gets exactly the limit, although its replies are lost. With a short window, a client that was refused passes again. */
 async function burst({ redis, id }: Lab, allow: Allow): Promise<Finding> {
-  const passed = await countOf(10 * LIMIT, () => allow(redis, id, LIMIT, DAY_MS));
+  // This request opens the connection.
+  await allow(redis, `{${id}}:first`, LIMIT, DAY_MS);
+  const passed = await countOf(10 * LIMIT, () => allow(losingReplies(redis), id, LIMIT, DAY_MS));
   if (passed === LIMIT) {
     await countOf(10, () => allow(redis, `${id}:short`, 1, 100));
     await until('the limit lets a request pass again', () => allow(redis, `${id}:short`, 1, 100));
@@ -53,7 +55,7 @@ export const slidingWindow = trial<Allow>(
     name: 'sliding-window',
     promise: 'never more than the limit',
     mistake: 'the timestamp is the member',
-    correct: (redis, ...request) => sliding.allow(resending(redis), ...request),
+    correct: sliding.allow,
     naive: async (redis, key, limit, windowMs) => {
       const script = `
         redis.call('ZREMRANGEBYSCORE', KEYS[1], '-inf', ARGV[1] - ARGV[3])
@@ -95,13 +97,15 @@ export const velocity = trial(
     },
   },
   async (lab, decide) => {
-    const redis = resending(lab.redis);
+    const { redis } = lab;
     const limits = { countMax: 4, centsMax: 1000, windowMs: DAY_MS };
     let wrong = 0;
     await lab.loadAndKill(lab.id, async (index) => {
       const [cents, expected] = index % 2 === 0 ? [300, 3] : [10, limits.countMax];
       const payment = (at: number) => ({ id: `payment-${at}`, card: `${lab.id}:${index}`, cents });
-      if ((await countOf(6, async (at) => (await decide(redis, payment(at), limits)) === 'approved')) !== expected) wrong++;
+      const submitTwice = (at: number) => together(2, () => decide(redis, payment(at), limits));
+      const verdicts = (await together(6, submitTwice)).flat();
+      if (verdicts.filter((verdict) => verdict === 'approved').length !== 2 * expected) wrong++;
     });
     return noneOf(wrong, lab.size, 'cards wrong');
   },

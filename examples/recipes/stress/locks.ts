@@ -3,6 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { lead } from '../src/leader-election.js';
 import { acquire, release } from '../src/lock.js';
 import { withRedlock } from '../src/redlock.js';
+import { losingReplies } from './faults.js';
 import { noneOf, trial } from './trial.js';
 import { together, until } from './wait.js';
 
@@ -28,9 +29,12 @@ export const lock = trial(
     await unlock(redis, paused);
     if ((await acquire(redis, name, LONG_MS)) !== null) return { held: false, seen: '2 holders at once' };
     await unlock(redis, second);
+    const resent = await acquire(losingReplies(redis), name, LONG_MS);
+    if (resent === null) return { held: false, seen: 'refused after a lost reply' };
+    await unlock(redis, resent);
 
     let holders = 0;
-    let newest = second.token;
+    let newest = resent.token;
     let wrong = 0;
     await lab.loadAndKill(name, async () => {
       const held = await take(LONG_MS);

@@ -4,7 +4,8 @@ import { contents, setQuantity } from '../src/cart.js';
 import * as sale from '../src/flash-sale.js';
 import { once, type Operation } from '../src/idempotency.js';
 import * as board from '../src/leaderboard.js';
-import { Crash, orCrash, resending } from './faults.js';
+import { credit } from '../src/request-id.js';
+import { Crash, orCrash, repeating } from './faults.js';
 import { noneOf, trial } from './trial.js';
 import { countOf, together, until } from './wait.js';
 
@@ -55,6 +56,25 @@ export const idempotency = trial(
   },
 );
 
+export const requestId = trial(
+  {
+    name: 'request-id',
+    promise: 'a repeated credit counts once',
+    mistake: 'only INCRBY',
+    correct: credit,
+    naive: (redis, account, _, cents) => redis.incrby(`{${account}}:balance`, cents),
+  },
+  async (lab, add) => {
+    const { redis, id: account, size } = lab;
+    const balances = new Set<number>();
+    await lab.loadAndKill(account, async (index) => {
+      for (const balance of await together(2, () => add(redis, account, `credit-${index}`, 1))) balances.add(balance);
+    });
+    const balance = Number(await redis.get(`{${account}}:balance`));
+    return { held: balance === size && balances.size === size, seen: `balance ${balance} for ${size} credits` };
+  },
+);
+
 export const flashSale = trial(
   {
     name: 'flash-sale',
@@ -83,7 +103,7 @@ export const flashSale = trial(
       if (index % 10 === 0) await cancel(redis, item, `order-${index}`);
       else sold++;
     });
-    sold += await countOf(size, (index) => reserve(resending(redis), item, `rush-${index}`));
+    sold += await countOf(size, (index) => reserve(repeating(redis), item, `rush-${index}`));
     return { held: sold === stock, seen: `${sold} sold, stock ${stock}` };
   },
 );
@@ -107,8 +127,8 @@ export const cart = trial(
   async ({ redis, id: user }, version) => {
     const items = 100;
     const quantity = (index: number) => index % 4;
-    await together(items, (index) => version.setQuantity(resending(redis), user, `item-${index}`, 9));
-    await together(items, (index) => version.setQuantity(resending(redis), user, `item-${index}`, quantity(index)));
+    await together(items, (index) => version.setQuantity(repeating(redis), user, `item-${index}`, 9));
+    await together(items, (index) => version.setQuantity(repeating(redis), user, `item-${index}`, quantity(index)));
     const stored = await version.contents(redis, user);
     const lost = Array.from({ length: items }).filter((_, index) => (stored.get(`item-${index}`) ?? 0) !== quantity(index));
     return noneOf(lost.length, items, 'changes lost');
@@ -128,7 +148,7 @@ export const leaderboard = trial(
   async (lab, submit) => {
     const { redis, id: name, size } = lab;
     const best = (index: number) => 10 * (size - index);
-    await lab.load((index) => together(5, (less) => submit(resending(redis), name, `player-${index}`, best(index) - less)));
+    await lab.load((index) => together(5, (less) => submit(repeating(redis), name, `player-${index}`, best(index) - less)));
     const rows = await board.top(redis, name, size);
     const wrong = await countOf(size, async (index) => {
       const player = `player-${index}`;
@@ -153,7 +173,7 @@ export const activeUsers = trial(
     const { redis, id: app, size } = lab;
     const days = ['2026-01-01', '2026-01-02', '2026-01-03'];
     await lab.load((user) =>
-      Promise.all(days.slice(user % 3).map((day) => activity.visit(resending(redis), app, day, user))),
+      Promise.all(days.slice(user % 3).map((day) => activity.visit(repeating(redis), app, day, user))),
     );
     const exact = await count(redis, app, days);
     const estimate = await activity.estimate(redis, app, days);
