@@ -2,7 +2,10 @@ module dunlin.dev/clients
 
 go 1.27
 
+replace dunlin.dev/sdk/go-redis => ../../../sdk/go-redis
+
 require (
+	dunlin.dev/sdk/go-redis v0.0.0
 	github.com/go-redis/redis_rate/v10 v10.0.1
 	github.com/go-redsync/redsync/v4 v4.18.1
 	github.com/hibiken/asynq v0.26.0

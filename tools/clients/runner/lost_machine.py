@@ -100,7 +100,7 @@ def try_all(lose_machine: list[str]) -> None:
 
 def install_all() -> None:
     install("java")
-    install("python")
+    run(install("python"), "venv/bin/pip", "install", "--disable-pip-version-check", str(ROOT / "sdk/redis-py"))
     run(install("go") / "connecting", "go", "build", "-buildvcs=false")
     run(ROOT, "bin/lib/recipes", "--build")
 

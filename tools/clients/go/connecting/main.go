@@ -12,8 +12,8 @@ import (
 	"log"
 	"os"
 	"strings"
-	"time"
 
+	dunlin "dunlin.dev/sdk/go-redis"
 	"github.com/redis/go-redis/v9"
 )
 
@@ -23,28 +23,18 @@ func main() {
 	if err != nil || !authorities.AppendCertsFromPEM(ca) {
 		log.Fatalf("CA_FILE has no certificate: %v", err)
 	}
-	cluster := redis.NewClusterClient(&redis.ClusterOptions{
-		Addrs:                      strings.Split(os.Getenv("SEEDS"), ","),
-		Username:                   "app",
-		Password:                   os.Getenv("PASSWORD"),
-		TLSConfig:                  &tls.Config{RootCAs: authorities},
-		DialTimeout:                2 * time.Second,
-		DialerRetries:              1,
-		ReadTimeout:                2 * time.Second,
-		WriteTimeout:               2 * time.Second,
-		ClusterStateReloadInterval: 2 * time.Second,
-		// This counts retries too. The context's deadline ends them.
-		MaxRedirects:          300,
-		MinRetryBackoff:       100 * time.Millisecond,
-		ContextTimeoutEnabled: true,
+	options := dunlin.ClusterPreset(&redis.ClusterOptions{
+		Addrs:     strings.Split(os.Getenv("SEEDS"), ","),
+		Username:  "app",
+		Password:  os.Getenv("PASSWORD"),
+		TLSConfig: &tls.Config{RootCAs: authorities},
 	})
+	cluster := dunlin.ExactlyOnce(redis.NewClusterClient(options))
 	defer cluster.Close()
 
 	keys := bufio.NewScanner(os.Stdin)
 	for keys.Scan() {
-		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
-		err := cluster.Set(ctx, keys.Text(), "paid", 0).Err()
-		cancel()
+		err := cluster.Set(context.Background(), keys.Text(), "paid", 0).Err()
 		if err != nil {
 			log.Fatal(err)
 		}
