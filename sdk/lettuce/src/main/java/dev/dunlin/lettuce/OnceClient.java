@@ -9,6 +9,7 @@ import io.lettuce.core.RedisChannelWriter;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.StatefulRedisConnectionImpl;
+import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.codec.RedisCodec;
 import io.lettuce.core.protocol.PushHandler;
 import io.lettuce.core.resource.ClientResources;
@@ -29,6 +30,11 @@ final class OnceClient extends RedisClient {
     @Override
     public void setOptions(ClientOptions options) {
         super.setOptions(Preset.leavingRetriesToSender(options, timeout));
+    }
+
+    @Override
+    public <K, V> StatefulRedisConnection<K, V> connect(RedisCodec<K, V> codec) {
+        return FirstConnect.retry(() -> super.connect(codec));
     }
 
     @Override

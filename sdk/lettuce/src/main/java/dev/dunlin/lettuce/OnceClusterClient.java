@@ -11,6 +11,7 @@ import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterPushHandler;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.StatefulRedisClusterConnectionImpl;
+import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
 import io.lettuce.core.codec.RedisCodec;
 import io.lettuce.core.json.JsonParser;
 import io.lettuce.core.protocol.PushHandler;
@@ -34,6 +35,11 @@ final class OnceClusterClient extends RedisClusterClient {
         super.setOptions(
                 (ClusterClientOptions)
                         Preset.leavingRetriesToSender(options, getFirstUri().getTimeout()));
+    }
+
+    @Override
+    public <K, V> StatefulRedisClusterConnection<K, V> connect(RedisCodec<K, V> codec) {
+        return FirstConnect.retry(() -> super.connect(codec));
     }
 
     @Override

@@ -117,6 +117,10 @@ final class VerdictRules {
                 && replies.stream().anyMatch(reply -> reply.error() == null);
     }
 
+    static boolean isTemporary(String error) {
+        return TEMPORARY.contains(code(error));
+    }
+
     static boolean lacksIds(String error) {
         return error.startsWith(UNKNOWN_COMMAND);
     }

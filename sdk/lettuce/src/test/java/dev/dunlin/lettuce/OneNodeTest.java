@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.lettuce;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,7 +11,6 @@ import dev.dunlin.testkit.RedisServer;
 import io.lettuce.core.AclSetuserArgs;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisCommandTimeoutException;
-import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.RedisException;
 import io.lettuce.core.RedisNoScriptException;
 import io.lettuce.core.RedisURI;
@@ -40,7 +38,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -154,21 +151,17 @@ class OneNodeTest {
 
     @Test
     void givenASilentNode_whenTheTimeoutPasses_thenANewConnectionGetsTheReply() {
-        var impatient = client(uri().withTimeout(Duration.ofSeconds(1)));
-        var commands = new AtomicReference<RedisCommands<String, String>>();
-        Await.until(
-                "a connection within the short timeout",
-                () -> {
-                    try {
-                        commands.set(impatient.connect().sync());
-                        return true;
-                    } catch (RedisConnectionException _) {
-                        return false;
-                    }
-                });
+        var impatient = client(uri().withTimeout(Duration.ofSeconds(1))).connect().sync();
         proxy.at("INCR", FaultyProxy.Fault.FALL_SILENT);
 
-        assertThat(requireNonNull(commands.get()).incr("n")).isEqualTo(1);
+        assertThat(impatient.incr("n")).isEqualTo(1);
+    }
+
+    @Test
+    void givenALostHandshake_whenAClientConnects_thenItTriesAgain() {
+        proxy.at("HELLO", FaultyProxy.Fault.LOSE_REQUEST);
+
+        assertThat(client(uri()).connect().sync().ping()).isEqualTo("PONG");
     }
 
     @ParameterizedTest
