@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.dunlin.base.receipt.RequestId;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.KeyName;
@@ -82,20 +84,27 @@ final class BlockedCalls implements KeyWaiters.Engine {
     }
 
     @Override
-    public void timedOut(
+    public @Nullable Consumer<ReplyWriter> timedOut(
             Client client,
             Command command,
             Args args,
             Consumer<ReplyWriter> timedOut,
             ReplyWriter scratch) {
-        RequestId id = client.requestId();
-        if (id == null || runner.isRunning()) {
-            return;
+        if (runner.isRunning()) {
+            return null;
         }
         ctx.enter(client, ctx.services().exactTime().toEpochMilli());
-        if (guards.admit(ctx, client, command, args, true) == null) {
-            once.timedOut(id, timedOut, scratch);
+        RespError refusal = guards.admit(ctx, client, command, args, true);
+        if (refusal == null) {
+            once.timedOut(requireNonNull(client.requestId()), timedOut, scratch);
+            return timedOut;
         }
+        return Guards.holds(refusal) ? null : refused(command, refusal);
+    }
+
+    private Consumer<ReplyWriter> refused(Command command, RespError refusal) {
+        count(command, refusal);
+        return reply -> reply.error(refusal);
     }
 
     private static boolean endsWait(RespError refusal) {

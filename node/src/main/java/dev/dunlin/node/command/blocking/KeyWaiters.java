@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: owned by the node's loop. Each wait is charged to its client.
 public final class KeyWaiters {
+    /// How much longer a request with an id waits each time that its timeout cannot be stored yet.
+    private static final long HELD_TIMEOUT_MS = 100;
+
     /// About what a wait takes of the Java heap for each of its keys, besides the name.
     private static final int KEY_BYTES = 420;
 
@@ -95,8 +98,10 @@ public final class KeyWaiters {
         /// {@return the reply if the client's request has an id, and another copy of it has ended; else null}
         @Nullable Consumer<ReplyWriter> answerOfReceipt(Client client);
 
-        /// Stores the receipt of a request with an id whose wait has timed out, if the node may write now.
-        void timedOut(
+        /// Stores the receipt of a request with an id whose wait has timed out. Without it, a late copy could still take an element.
+        ///
+        /// @return the reply: `timedOut`, or why the node refuses writes; null while writes are held
+        @Nullable Consumer<ReplyWriter> timedOut(
                 Client client,
                 Command command,
                 Args args,
@@ -290,12 +295,17 @@ public final class KeyWaiters {
         if (endedByReceipt(waiter)) {
             return;
         }
+        Consumer<ReplyWriter> answer = waiter.wish.timedOut;
         if (client.requestId() != null) {
             waiter.command.bindTo(args);
             reply.begin(client.resp3());
-            engine().timedOut(client, waiter.command.command(), args, waiter.wish.timedOut, reply);
+            answer = engine().timedOut(client, waiter.command.command(), args, answer, reply);
         }
-        waiter.end(waiter.wish.timedOut);
+        if (answer == null) {
+            waiter.timer = services.after(HELD_TIMEOUT_MS, () -> timeOut(waiter));
+        } else {
+            waiter.end(answer);
+        }
     }
 
     private boolean endedByReceipt(Waiter waiter) {

@@ -248,6 +248,21 @@ class OnceTest {
     }
 
     @Test
+    void givenPausedWrites_whenAPopTimesOut_thenItsReplyWaitsForItsReceipt() {
+        // The push starts the pause just after the pop has begun to wait.
+        RawConnection pauser = connect().send("BLPOP go 0\r\nCLIENT PAUSE 300 WRITE\r\n");
+        TestNodes.awaitInfo(node, "blocked_clients", "1");
+        client.send("RPUSH go 1\r\n" + seq(1) + " BLPOP jobs 0.1\r\n");
+
+        assertThat(pauser.reply()).isEqualTo("[$go $1]");
+        assertThat(client.reply()).isEqualTo(":1");
+        assertThat(client.reply()).isEqualTo("*-1");
+        send("RPUSH jobs j");
+        assertThat(send(seq(1) + " BLPOP jobs 0.1")).isEqualTo("*-1");
+        assertThat(send("LLEN jobs")).isEqualTo(":1");
+    }
+
+    @Test
     void givenAPopThatWaitsLongerThanSessionsAreKept_whenServed_thenItRuns() {
         RawConnection worker = connect().send("ONCE SEQ w:1:" + clock.get() + " BLPOP jobs 0\r\n");
         TestNodes.awaitInfo(node, "blocked_clients", "1");
