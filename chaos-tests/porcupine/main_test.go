@@ -92,6 +92,11 @@ func TestGivenHistory_whenChecked_thenOnlyTheBadEndingIsIllegal(t *testing.T) {
 		{"json", "push 7>1;", "push 8>2", "push 8>2|1"},
 		{"blocking-queue", "blocking-take 1 200; push a>1; >a; done 0 a>0;", "read>||a", "read>|a|"},
 		{"blocking-stream", "blocking-take 1 200; add a>1-0; >1-0=a;", "read>1-0=a|1-0:1; ack 1-0>1", "read>1-0=a|1-0:0"},
+		{"once", "read>||; add s1:1 5>5; add o1 2>7; add s1:1 5>5;", "read>7||", "read>12||"},
+		{"once", "push o1 7>1; txn o2 8>8|2; pop o3 1>info;", "pop o3 1>7; script o4 1>16", "pop o3 1>8"},
+		{"once", "blocking-pop o1 1>; push o2 7>1;", "blocking-pop o1 1>; read>|7|", "blocking-pop o1 1>7"},
+		{"once", "claim o1 7>OK; claim o2 8>; release o3 1>7;", "claim o2 8>; claim o1 7>OK; read>||", "claim o2 8>OK"},
+		{"once", "add s1:1 5>info; fetch s1:1 5>NOTRUN;", "add s1:1 5>NOTRUN; read>||", "read>5||"},
 		// Concurrent, failed and open operations.
 		{"register", "write 1>OK; write 2; read>2;", "read>2; >OK", "read>1; >OK"},
 		{"register", "write 1>fail; read>info;", "read>", "read>1"},

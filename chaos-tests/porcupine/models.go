@@ -28,7 +28,7 @@ var models = map[string]model{
 	"register": register, "keys": register, "counter": counter, "set": set, "list-append": listAppend,
 	"queue": queue, "stream": stream, "lock": lock, "bank-lua": bankLua, "bank-multi": bankMulti,
 	"stock": stock, "payment": payment, "expiry": expiry, "replica-reads": replicaReads,
-	"blocking-queue": blockingQueue, "blocking-stream": blockingStream, "json": replicaReads,
+	"blocking-queue": blockingQueue, "blocking-stream": blockingStream, "json": replicaReads, "once": once,
 }
 
 // The syntax of arguments.
@@ -268,6 +268,56 @@ var payment = model{
 		s.number[0] += o.integer(1)
 		insert(&s.text[0], prefix+decimal(s.number[0]))
 		return decimal(s.number[0])
+	}),
+}
+
+// withID defines a function whose arguments are an id and a number. Only the first attempt with an id runs.
+func withID(run func(s *state, value string) string) *function {
+	return define(word+" "+integer, func(s *state, o *operation) string {
+		prefix := o.args[0] + "="
+		if _, rest, ran := strings.Cut(","+s.text[2], ","+prefix); ran {
+			return pop(&rest)
+		}
+		reply := run(s, o.args[1])
+		insert(&s.text[2], prefix+reply)
+		return reply
+	})
+}
+
+// increase adds a number that a function's syntax has checked, and returns the total.
+func (s *state) increase(amount string) string {
+	n, _ := strconv.ParseInt(amount, 10, 64)
+	s.number[0] += n
+	return decimal(s.number[0])
+}
+
+var popJob = withID(func(s *state, _ string) string { return pop(&s.text[0]) })
+
+// number: the total. text: the jobs, the holder, ID=REPLY of each request, sorted.
+var once = model{
+	"read": define(ignored, func(s *state, _ *operation) string {
+		// A total of 0 is a missing key.
+		return strings.TrimPrefix(decimal(s.number[0]), "0") + "|" + s.text[0] + "|" + s.text[1]
+	}),
+	"add":          withID((*state).increase),
+	"push":         withID(func(s *state, job string) string { return push(&s.text[0], job) }),
+	"pop":          popJob,
+	"blocking-pop": popJob,
+	"release":      withID(func(s *state, _ string) string { return pop(&s.text[1]) }),
+	"fetch":        withID(func(*state, string) string { return "NOTRUN" }),
+	"txn":          withID(func(s *state, n string) string { return s.increase(n) + "|" + push(&s.text[0], n) }),
+	"claim": withID(func(s *state, holder string) string {
+		if s.text[1] != "" {
+			return ""
+		}
+		s.text[1] = holder
+		return "OK"
+	}),
+	"script": withID(func(s *state, _ string) string {
+		if s.text[0] == "" {
+			return ""
+		}
+		return s.increase(pop(&s.text[0]))
 	}),
 }
 

@@ -42,6 +42,7 @@ public record Model<S>(String promise, S initial, BiFunction<S, Operation, Step<
                     case "bank-lua", "bank-multi" -> ApplicationModels.BANK;
                     case "stock" -> ApplicationModels.STOCK;
                     case "payment" -> ApplicationModels.PAYMENT;
+                    case Resends.WITH_IDS -> OnceModel.MODEL;
                     default -> null;
                 });
     }

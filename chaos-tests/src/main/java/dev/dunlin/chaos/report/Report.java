@@ -149,6 +149,10 @@ public final class Report {
                         .orElse(Verdict.HARNESS)
                         .worse(atLeast);
         reportCommitCoverage();
+        double twice = Series.total(results, Measure.RAN_TWICE);
+        if (!Double.isNaN(twice)) {
+            console.line(Measure.RAN_TWICE.text() + ": " + Html.number(twice));
+        }
         Files.createDirectories(dir);
         SummaryJson.write(dir.resolve("summary.json"), results, notRun, seed);
         JunitXml.write(dir.resolve("junit.xml"), results, notRun);

@@ -12,6 +12,7 @@ import dev.dunlin.chaos.checker.Model;
 import dev.dunlin.chaos.checker.MonotonicEpoch;
 import dev.dunlin.chaos.checker.PreloadSteps;
 import dev.dunlin.chaos.checker.ReplicaReads;
+import dev.dunlin.chaos.checker.Resends;
 import dev.dunlin.chaos.checker.StrictRules;
 import dev.dunlin.chaos.checker.Terms;
 import dev.dunlin.chaos.checker.Violation;
@@ -160,6 +161,8 @@ public final class HistoryJudge {
         List<Violation> confirmed = rules.confirmedButLost();
         measures.put(Measure.SERVED_BY_OLD_PRIMARY, (double) late.size());
         measures.put(Measure.CONFIRMED_LOST, (double) confirmed.size());
+        Resends.ranTwice(history)
+                .ifPresent(count -> measures.put(Measure.RAN_TWICE, (double) count));
         boolean strict = history.header().strict();
         if (strict) {
             add(
@@ -188,7 +191,7 @@ public final class HistoryJudge {
                 journals.violations());
         List<Operation> surviving = strict ? StrictRules.operations(history) : rules.remaining();
         checked =
-                surviving.stream()
+                Resends.forModel(surviving).stream()
                         .filter(each -> Model.of(each.workload()).isPresent())
                         .map(BlockingTakes::narrowed)
                         .toList();
@@ -262,6 +265,12 @@ public final class HistoryJudge {
                     "a key lives as long as its TTL says",
                     "",
                     ExpiryTimes.check(operations, history.faults()));
+        } else if (workload.equals(Resends.WITH_IDS)) {
+            add(
+                    workload,
+                    "a receipt stays until its session goes on",
+                    Resends.answeredRepeats(history) + " repeats",
+                    Resends.forgotten(history));
         } else if (workload.equals("replica-reads")) {
             List<Operation> all =
                     history.operations().stream()

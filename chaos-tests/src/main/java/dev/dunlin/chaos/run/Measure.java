@@ -13,6 +13,8 @@ public enum Measure {
     MEMBERS_LOST_UNCOMMITTED("members lost while writes were uncommitted", "uncommitted", ""),
     /// Lost writes that WAIT had confirmed on all replicas.
     CONFIRMED_LOST("lost after WAIT", "confirmed", "writes"),
+    /// Writes that ran more than once, because a client without ids resent them. That breaks no promise.
+    RAN_TWICE("writes that a resending client without ids ran twice", "twice", "writes"),
     /// Operations that a replaced primary answered although they were sent after the new one had served.
     SERVED_BY_OLD_PRIMARY("answered by a replaced primary", "late answers", "operations"),
     /// Fault to the first write acknowledged by another node.

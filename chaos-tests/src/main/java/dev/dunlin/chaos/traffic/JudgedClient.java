@@ -72,13 +72,15 @@ public final class JudgedClient implements KeyClient {
     }
 
     /// In lossless mode, the journal entry of a read is sent after its reply. A node holds all replies of a pipeline back for a write in it,
-    /// which would hide a read that does not wait for the commit. The same holds for the reply to a woken client.
+    /// which would hide a read that does not wait for the commit. The same holds for the reply to a woken client, and to a repeat.
     @Override
     public Answer send(Request request) {
         boolean entryFollows =
                 readsAlone
                         && request.journaled()
-                        && (!request.isWrite() || request.function().equals(Event.BLOCKING_TAKE));
+                        && (!request.isWrite()
+                                || request.function().equals(Event.BLOCKING_TAKE)
+                                || request.hasId());
         Answer answer = await(begin(process, request, entryFollows));
         if (!answer.isOk() || !answer.refusal().isEmpty()) {
             process = recorder.newProcess();
@@ -96,6 +98,9 @@ public final class JudgedClient implements KeyClient {
         Request request = pending.request;
         List<Outcome> replies = new ArrayList<>();
         request.commands().forEach(_ -> replies.add(pending.unsent.orElseGet(socket::receive)));
+        if (request.hasId()) {
+            replies.replaceAll(OnceErrors::interpreted);
+        }
         Outcome last = request.journaled() ? awaitEntry(pending, replies) : replies.getLast();
         Outcome outcome = replies.isEmpty() ? last : combined(request, replies);
         if (waits && request.journaled()) {

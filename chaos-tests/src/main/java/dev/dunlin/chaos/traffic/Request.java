@@ -54,6 +54,10 @@ public record Request(
         return new Request(workload, function, key, argument, commands, result, false);
     }
 
+    boolean hasId() {
+        return !commands.isEmpty() && commands.getLast().getFirst().equals("ONCE");
+    }
+
     public boolean isWrite() {
         return !function.endsWith(Event.READ);
     }

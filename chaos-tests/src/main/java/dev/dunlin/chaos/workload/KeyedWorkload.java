@@ -2,6 +2,7 @@
 package dev.dunlin.chaos.workload;
 
 import dev.dunlin.chaos.checker.BlockingTakes;
+import dev.dunlin.chaos.checker.Resends;
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.run.Claim;
 import dev.dunlin.chaos.run.Evidence;
@@ -58,6 +59,7 @@ final class KeyedWorkload implements Workload {
 
     @Override
     public void start(RunContext run) {
+        var ids = new RequestIds(run.recorder().id());
         for (String tag : tags) {
             var sequence =
                     new KeySequence(
@@ -66,7 +68,8 @@ final class KeyedWorkload implements Workload {
             var values = new AtomicLong();
             ChaosNode owner = run.ownerOf(tag);
             for (Role role : roles(run.random().nextDouble())) {
-                run.traffic().start(name() + "-" + tag, client(run, role, owner, sequence, values));
+                run.traffic()
+                        .start(name() + "-" + tag, client(run, role, owner, sequence, values, ids));
             }
         }
     }
@@ -89,7 +92,12 @@ final class KeyedWorkload implements Workload {
     }
 
     private Workers.Body client(
-            RunContext run, Role role, ChaosNode owner, KeySequence sequence, AtomicLong values) {
+            RunContext run,
+            Role role,
+            ChaosNode owner,
+            KeySequence sequence,
+            AtomicLong values,
+            RequestIds ids) {
         SplittableRandom random = run.random().split();
         return stopped -> {
             try (var primary =
@@ -101,7 +109,8 @@ final class KeyedWorkload implements Workload {
                                 primary::send,
                                 request -> replica.send(request, primary.node()),
                                 random,
-                                values);
+                                values,
+                                new Resender(ids, stopped));
                 for (; !stopped.getAsBoolean(); role.pace.await()) {
                     role.step.accept(new Session(name(), sequence, sequence.next(), client));
                 }
@@ -111,6 +120,11 @@ final class KeyedWorkload implements Workload {
 
     @Override
     public List<Claim> judge(Evidence evidence) {
+        if (name().equals(Resends.WITH_IDS)) {
+            long answered = Resends.answered(evidence.history());
+            return List.of(
+                    Claim.guard("the server takes ONCE", answered > 0, answered + " answers"));
+        }
         if (type.worker() == null) {
             return List.of();
         }
@@ -139,7 +153,11 @@ final class KeyedWorkload implements Workload {
         try (var reader = new FinalReader(run, tag)) {
             var client =
                     new Session.Client(
-                            reader::send, _ -> {}, new SplittableRandom(0), new AtomicLong());
+                            reader::send,
+                            _ -> {},
+                            new SplittableRandom(0),
+                            new AtomicLong(),
+                            new Resender(new RequestIds(run.recorder().id()), () -> true));
             for (int number : sequence.used()) {
                 type.read()
                         .accept(

@@ -33,7 +33,8 @@ public final class Session {
             Function<Request, Answer> primary,
             Consumer<Request> replica,
             SplittableRandom random,
-            AtomicLong values) {}
+            AtomicLong values,
+            Resender resender) {}
 
     Session(String workload, KeySequence keys, KeySequence.Turn turn, Client client) {
         this.workload = workload;
@@ -108,11 +109,19 @@ public final class Session {
     }
 
     Optional<String> send(Request request) {
+        return attempt(request).value();
+    }
+
+    Answer attempt(Request request) {
         Answer answer = client.primary.apply(request);
         if (answer.unknown() && request.isWrite()) {
             keys.unknownOutcome(turn.number());
         }
-        return answer.value();
+        return answer;
+    }
+
+    Resender resender() {
+        return client.resender;
     }
 
     void sendToReplica(Request request) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.workload;
 
+import dev.dunlin.chaos.checker.Resends;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ public record WorkloadType(
         @Nullable ObjIntConsumer<Session> worker) {
     /// {@return whether redis-server without modules, and earlier releases of Dunlin, can run it}
     public boolean runsOnAnyServer() {
-        return !name.equals(JsonWorkload.NAME);
+        return !name.equals(JsonWorkload.NAME) && !name.equals(Resends.WITH_IDS);
     }
 
     /// A workload whose clients all take the same step.

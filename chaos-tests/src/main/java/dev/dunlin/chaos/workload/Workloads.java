@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.workload;
 
+import dev.dunlin.chaos.checker.Resends;
 import dev.dunlin.chaos.cluster.HashSlot;
 import dev.dunlin.chaos.run.Workload;
 import java.util.ArrayList;
@@ -37,7 +38,12 @@ public final class Workloads {
         new WorkloadType("replica-reads", "RPUSH on the primary, LRANGE on replicas",                      60,  DataWorkloads::replicaReads, DataWorkloads::readList),
         new WorkloadType(JsonWorkload.NAME, "JSON.ARRAPPEND with JSON.NUMINCRBY, and JSON.GET",            60,  JsonWorkload::step, JsonWorkload::read),
         new WorkloadType("blocking-queue",  "workers that wait in BLMOVE for an RPUSH",                    80,  BlockingWorkloads::pushJob, BlockingWorkloads::readJobs, BlockingWorkloads::awaitJob),
-        new WorkloadType("blocking-stream", "consumers that wait in XREADGROUP for an XADD",               80,  BlockingWorkloads::addEntry, BlockingWorkloads::readEntries, BlockingWorkloads::awaitEntry));
+        new WorkloadType("blocking-stream", "consumers that wait in XREADGROUP for an XADD",               80,  BlockingWorkloads::addEntry, BlockingWorkloads::readEntries, BlockingWorkloads::awaitEntry),
+        new WorkloadType(Resends.WITH_IDS, "writes with ids, resent until answered, and repeated later",   60,  ResendingWorkloads::withIds, ResendingWorkloads::read));
+
+    /// Runs beside the workload with ids, to show what the same faults do without them.
+    private static final WorkloadType PLAIN_RESENDS =
+        new WorkloadType(Resends.WITHOUT_IDS, "RPUSH, resent until answered",                              100, ResendingWorkloads::withoutIds, DataWorkloads::readList);
     // spotless:on
 
     private Workloads() {}
@@ -60,6 +66,9 @@ public final class Workloads {
         List<Workload> workloads = new ArrayList<>();
         types.forEach(
                 type -> workloads.add(new KeyedWorkload(type, tags, perSecond / types.size())));
+        if (types.stream().anyMatch(type -> type.name().equals(Resends.WITH_IDS))) {
+            workloads.add(new KeyedWorkload(PLAIN_RESENDS, tags, perSecond / types.size()));
+        }
         workloads.add(new NodeProbes(tags));
         return workloads;
     }
