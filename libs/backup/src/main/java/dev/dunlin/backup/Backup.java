@@ -276,9 +276,9 @@ public final class Backup {
                                                             out,
                                                             phase,
                                                             false,
-                                                            entry ->
+                                                            record ->
                                                                     noteShift(
-                                                                            entry,
+                                                                            record,
                                                                             source.losses())));
                             slots.forEach(slot -> keysBySlot.set(slot, keys[slot]));
                             return new KnownCopy.Part(
@@ -300,8 +300,9 @@ public final class Backup {
                 source.losses().all());
     }
 
-    private static void noteShift(RdbRecord.Entry entry, LoadLosses losses) {
-        if (DeferredExpiry.isShifted(entry.expireAtMs())) {
+    private static void noteShift(RdbRecord record, LoadLosses losses) {
+        if (record instanceof RdbRecord.Entry entry
+                && DeferredExpiry.isShifted(entry.expireAtMs())) {
             losses.add(
                     OmissionKind.SHIFTED_TTLS,
                     CommandText.escaped(entry.key(), KeyCount.NAME_BYTES_MAX));

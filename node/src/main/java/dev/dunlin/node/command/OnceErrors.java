@@ -26,6 +26,9 @@ final class OnceErrors {
     static final RespError OLD_REPLICA =
             RespError.of(
                     "NORECEIPTS A replica of this node cannot keep receipts; upgrade or remove it, or use ONCE SEQ");
+    static final RespError MISSING_OWN_IDS =
+            RespError.of(
+                    "NORECEIPTS This id may have run, because this cluster was a standby that got no receipts; wait for receipt-ttl, use ONCE SEQ, or run RECEIPTS FLUSH to count all ids as new");
     static final RespError OPEN_SLOT =
             RespError.of(
                     "TRYAGAIN The slot is migrating key by key, so a receipt could not follow");

@@ -130,6 +130,9 @@ final class OnceRequests {
         }
         // The guards let a script without flags begin, but its receipt is a write.
         RespError ofWrites = guards.writeRefusal();
+        if (ofWrites == null && id.isOwn() && receipts.missesOwnIds(ctx.unixMs())) {
+            return OnceErrors.MISSING_OWN_IDS;
+        }
         if (ofWrites != null || (id.isOwn() && fetch)) {
             return ofWrites;
         }

@@ -16,9 +16,11 @@ import dev.dunlin.base.feed.FeedTransfer;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.PartnerAnswer;
 import dev.dunlin.base.feed.StandbyPosition;
+import dev.dunlin.base.receipt.ReceiptRules;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.node.command.log.ReceiptLog;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
@@ -68,6 +70,8 @@ public final class ChangeFeed {
         SlotSet heldSlots();
 
         long unixMs();
+
+        ReceiptLog receiptLog();
     }
 
     /// A history that this node has begun as a primary.
@@ -82,6 +86,7 @@ public final class ChangeFeed {
     private final Host host;
     private final RandomGenerator random;
     private final StoredRole storedRole;
+    private final MissingReceipts missingReceipts;
 
     /// The slots that the target of a migration was asked to take.
     private SlotSet released = SlotSet.EMPTY;
@@ -125,6 +130,7 @@ public final class ChangeFeed {
         this.host = host;
         this.random = random;
         this.storedRole = new StoredRole(host::member, data, settings);
+        this.missingReceipts = new MissingReceipts(data, settings, host);
     }
 
     /// {@return the command that logs a mark}
@@ -231,6 +237,9 @@ public final class ChangeFeed {
         ClusterMember member = host.member();
         if (member != null && (data.isOn() || unlogged) && host.mayChange()) {
             update(member);
+            log.publish();
+        }
+        if (member != null && missingReceipts.note(member.view().me().slots())) {
             log.publish();
         }
     }
@@ -485,6 +494,17 @@ public final class ChangeFeed {
         }
         boolean takesOver = wasStandby && next.role() == Pairing.Role.ACTIVE && !next.forced();
         store(takesOver ? state.takingOver(next).beginningAt(here()) : state.paired(next));
+    }
+
+    /// A standby repeats RECEIPTS FLUSH of its source. A horizon that has come from another shard since that flush stays.
+    public void followReceiptFlush(SlotSet slots, long horizonMsMax) {
+        long flushedMs = horizonMsMax - ReceiptRules.AHEAD_MS_MAX;
+        host.receiptLog().flush(slots, Math.max(flushedMs, host.unixMs()));
+    }
+
+    /// Raises the horizon of a replica or of a loading node, because a primary of 2.0.0 logs none when it is promoted.
+    public void promotedWithoutReceipts() {
+        keyspace.receipts().raiseHorizon(ReceiptRules.horizonWithoutReceipts(host.unixMs()));
     }
 
     // ---- Slot migrations ----

@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.CommandRunner;
+import dev.dunlin.node.command.log.ReceiptLog;
 import dev.dunlin.node.feed.ChangeFeed;
 import dev.dunlin.node.records.HeldSlots;
 import java.time.InstantSource;
@@ -38,5 +39,10 @@ record FeedHost(
     @Override
     public long unixMs() {
         return wallClock.millis();
+    }
+
+    @Override
+    public ReceiptLog receiptLog() {
+        return runner.receiptLog();
     }
 }

@@ -92,7 +92,7 @@ final class CopyChunks {
     }
 
     /// Adds a write that belongs to no key.
-    void addOnSlots(Write.OnSlots write) throws IOException {
+    void addWhole(Write write) throws IOException {
         add(write);
         if (chunkBytes >= CHUNK_BYTES) {
             pass();

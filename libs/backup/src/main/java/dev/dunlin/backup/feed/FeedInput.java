@@ -310,10 +310,13 @@ final class FeedInput implements Closeable {
         if (rules.everComplete().isEmpty()) {
             first.add(new Write.OnSlots(0, SlotSet.ALL, ValueCommands.words("FUNCTION", "FLUSH")));
         }
+        if (sink.takesReceipts()) {
+            first.addAll(ReceiptWrites.beginCopy(stale, copy.horizonMs()));
+        }
         state = new Loading(log, copy, stale, rules.timeMs(stale));
         log.records().beginLoad(stale);
         add(first);
-        copy.read(stale, follower::wake);
+        copy.read(stale, sink.takesReceipts(), follower::wake);
         return true;
     }
 

@@ -64,11 +64,7 @@ final class FeedRecords {
     }
 
     private static String markOf(List<byte[]> words) {
-        return words.size() == 3
-                        && words.getFirst().length == "REPLCONF".length()
-                        && CommandText.name(words).equals("REPLCONF")
-                ? new String(words.get(2), ISO_8859_1)
-                : "";
+        return ReceiptWrites.isMark(words) ? new String(words.get(2), ISO_8859_1) : "";
     }
 
     void onState(LogRecord record, FeedState state) {
@@ -137,7 +133,10 @@ final class FeedRecords {
             if (selects) {
                 database = Integer.parseInt(CommandText.word(words, 1));
             } else {
-                Write write = Write.of(database, words);
+                Write write =
+                        sink.takesReceipts() && ReceiptWrites.isMark(words)
+                                ? ReceiptWrites.of(words)
+                                : Write.of(database, words);
                 if (write != null) {
                     writes.add(write);
                 } else {

@@ -34,6 +34,11 @@ public interface Sink {
         return null;
     }
 
+    /// {@return whether its changes contain the receipts of requests with ids; see [ReceiptWrites]}
+    default boolean takesReceipts() {
+        return false;
+    }
+
     /// {@return whether stale slots need their keys} If not, they follow their feed from here on as they are.
     default boolean needsCopies() {
         return true;

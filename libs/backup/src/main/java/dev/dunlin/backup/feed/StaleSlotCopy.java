@@ -19,6 +19,8 @@ import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.LogPosition;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.receipt.Receipt;
+import dev.dunlin.base.receipt.ReceiptRules;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.RdbReader;
 import dev.dunlin.formats.rdb.RdbRecord;
@@ -29,6 +31,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -45,7 +48,29 @@ final class StaleSlotCopy implements Closeable {
     /// @param refusals by slot, why one of its keys cannot be sent
     @SuppressWarnings("ArrayRecordComponent") // It is not compared.
     private record Download(
-            LogPosition position, int[] keys, Map<Integer, BackupException> refusals) {}
+            LogPosition position,
+            int[] keys,
+            Map<Integer, BackupException> refusals,
+            ReceiptFields receipts) {}
+
+    /// What the auxiliary fields say about receipts.
+    private static final class ReceiptFields {
+        long createdByMs;
+        OptionalLong horizonMs = OptionalLong.empty();
+        boolean any;
+
+        void accept(RdbRecord record) {
+            if (record instanceof RdbRecord.Aux(String name, String value)) {
+                switch (name) {
+                    case "ctime" -> createdByMs = (Long.parseLong(value) + 1) * 1000;
+                    case Receipt.HORIZON_FIELD ->
+                            horizonMs = OptionalLong.of(Long.parseLong(value));
+                    case Receipt.FIELD -> any = true;
+                    default -> {}
+                }
+            }
+        }
+    }
 
     private final HostPort address;
     private final ScratchFile file;
@@ -80,6 +105,7 @@ final class StaleSlotCopy implements Closeable {
                             new Shard(address, "", SlotSet.ALL),
                             link,
                             ShardSnapshots.Content.FOR_FOLLOWER);
+            var receipts = new ReceiptFields();
             int[] keys =
                     snapshot.copy(
                             (piece, index, count) -> {
@@ -87,9 +113,13 @@ final class StaleSlotCopy implements Closeable {
                                 bytes += count;
                             },
                             new Progress(_ -> {}).phase(),
-                            false);
+                            false,
+                            receipts::accept);
             return new Download(
-                    snapshot.position(), keys, limits == null ? Map.of() : findRefusals());
+                    snapshot.position(),
+                    keys,
+                    limits == null ? Map.of() : findRefusals(),
+                    receipts);
         }
     }
 
@@ -164,17 +194,27 @@ final class StaleSlotCopy implements Closeable {
                 .sum();
     }
 
+    /// {@return the Unix time up to which requests may have run without a receipt in the snapshot}
+    long horizonMs() throws IOException {
+        ReceiptFields fields = download.result().receipts();
+        return fields.horizonMs.orElse(ReceiptRules.horizonWithoutReceipts(fields.createdByMs));
+    }
+
     /// Begins to turn the keys of these slots into writes.
     ///
     /// @param onChunk called by the reading thread
-    void read(SlotSet slots, Runnable onChunk) {
+    void read(SlotSet slots, boolean withReceipts, Runnable onChunk) throws IOException {
+        boolean readsReceipts = withReceipts && download.result().receipts().any;
         reading =
                 new Task<>(() -> {
-                    readAll(
-                            slots,
+                    var out =
                             new CopyChunks(
                                     limits == null ? null : new TemporaryKeys(),
-                                    chunk -> pass(chunk, onChunk)));
+                                    chunk -> pass(chunk, onChunk));
+                    if (readsReceipts) {
+                        readReceipts(slots, out);
+                    }
+                    readAll(slots, out);
                     return true;
                 });
     }
@@ -189,6 +229,22 @@ final class StaleSlotCopy implements Closeable {
         return reading != null && reading.isDone() && reading.result() && chunks.isEmpty();
     }
 
+    /// They come before the keys. Otherwise a standby that is promoted during the copy could run a write again.
+    private void readReceipts(SlotSet slots, CopyChunks out) throws IOException {
+        try (RdbReader reader = open()) {
+            for (RdbRecord record = reader.next();
+                    !(record instanceof RdbRecord.End);
+                    record = reader.next()) {
+                if (record instanceof RdbRecord.Aux(String name, String value)
+                        && name.equals(Receipt.FIELD)) {
+                    for (Write write : ReceiptWrites.copy(value, slots)) {
+                        out.addWhole(write);
+                    }
+                }
+            }
+        }
+    }
+
     private void readAll(SlotSet slots, CopyChunks out) throws IOException {
         ValueRebuild values =
                 rebuild(
@@ -201,7 +257,7 @@ final class StaleSlotCopy implements Closeable {
                     !(record instanceof RdbRecord.End);
                     record = reader.next()) {
                 if (record instanceof RdbRecord.Function(byte[] source)) {
-                    out.addOnSlots(
+                    out.addWhole(
                             new Write.OnSlots(
                                     0,
                                     slots,

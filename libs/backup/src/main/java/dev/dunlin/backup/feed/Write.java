@@ -15,12 +15,12 @@ public sealed interface Write {
 
     List<byte[]> words();
 
-    /// A command with keys.
+    /// A command with keys, or the mark with a receipt of one slot.
     ///
     /// @param slot that of its first key. Only a cluster with one shard logs commands with keys in several
     record OnKeys(int database, int slot, List<byte[]> words) implements Write {}
 
-    /// FLUSHALL, FLUSHDB, SWAPDB or FUNCTION, for these slots only.
+    /// FLUSHALL, FLUSHDB, SWAPDB, FUNCTION or another mark about receipts, for these slots only.
     record OnSlots(int database, SlotSet slots, List<byte[]> words) implements Write {
         /// {@return FLUSHALL}
         public static OnSlots clear(SlotSet slots) {

@@ -146,12 +146,12 @@ public final class Snapshot {
         return copy(out, phase, newerVersions, _ -> {});
     }
 
-    /// Same, and shows each key to `onKey`, which must not read its value.
+    /// Same, and shows each record to `onRecord`, which must not read the value of a key.
     public int[] copy(
             BlockInput.Tap out,
             Progress.Phase phase,
             boolean newerVersions,
-            Consumer<RdbRecord.Entry> onKey)
+            Consumer<RdbRecord> onRecord)
             throws IOException {
         InputStream file =
                 BlockInput.tapped(
@@ -173,9 +173,9 @@ public final class Snapshot {
             for (RdbRecord next = reader.next();
                     !(next instanceof RdbRecord.End);
                     next = reader.next()) {
+                onRecord.accept(next);
                 if (next instanceof RdbRecord.Entry entry) {
                     phase.done().increment();
-                    onKey.accept(entry);
                     int slot = Slot.ofKey(entry.key());
                     own[slot] += shard.slots().contains(slot) ? 1 : 0;
                 } else if (checksPosition

@@ -7,6 +7,7 @@ import dev.dunlin.backup.feed.Change;
 import dev.dunlin.backup.feed.Cursor;
 import dev.dunlin.backup.feed.FeedRules;
 import dev.dunlin.backup.feed.LossRules;
+import dev.dunlin.backup.feed.ReceiptWrites;
 import dev.dunlin.backup.feed.Sink;
 import dev.dunlin.backup.feed.Write;
 import dev.dunlin.backup.load.replay.ValueRebuild;
@@ -60,14 +61,19 @@ final class StandbySink implements Sink {
     private static final class Shard {
         final Link link;
         final SlotSet slots;
+
+        /// A node of 2.0.0 does not. After its upgrade, it sees from the version that receipts are missing.
+        final boolean takesReceipts;
+
         final List<byte[]> writes = new ArrayList<>();
         long writesBytes;
         RequestLimit limit = RequestLimit.LOWEST;
         String version;
         long sentNs = System.nanoTime() - IDLE_PERIOD.toNanos();
 
-        Shard(ShardLink opened) {
+        Shard(ShardLink opened) throws IOException {
             link = opened.link();
+            takesReceipts = link.info("memory").fields().containsKey("mem_receipts");
             slots = opened.report().state().owned();
             version = opened.report().feed().position().version();
         }
@@ -90,8 +96,9 @@ final class StandbySink implements Sink {
             Pairing pairing,
             String versionPrefix,
             Acceptance acceptance,
-            Notices notices) {
-        this.shards = links.stream().map(Shard::new).toList();
+            Notices notices)
+            throws IOException {
+        this.shards = ShardLink.each(links, Shard::new);
         this.pairing = pairing;
         this.versionPrefix = versionPrefix;
         this.acceptance = acceptance;
@@ -102,6 +109,11 @@ final class StandbySink implements Sink {
     @Override
     public boolean accepts(FeedState feed) {
         return feed.pairing().id().equals(pairing.id());
+    }
+
+    @Override
+    public boolean takesReceipts() {
+        return true;
     }
 
     @Override
@@ -119,19 +131,21 @@ final class StandbySink implements Sink {
     }
 
     private static void add(Shard shard, Write.OnSlots write) {
-        add(
-                shard,
-                write.database(),
-                write.clears()
-                        ? ValueCommands.words(
-                                "STANDBY",
-                                "CLEAR",
-                                shard.slots.intersect(write.slots()),
-                                write.clearsAllDatabases() ? -1 : write.database())
-                        : write.words());
+        SlotSet slots = shard.slots.intersect(write.slots());
+        List<byte[]> words = write.words();
+        if (write.clears()) {
+            int database = write.clearsAllDatabases() ? -1 : write.database();
+            words = ValueCommands.words("STANDBY", "CLEAR", slots, database);
+        } else if (ReceiptWrites.isMark(words)) {
+            words = ReceiptWrites.within(write, slots);
+        }
+        add(shard, write.database(), words);
     }
 
     private static void add(Shard shard, int database, List<byte[]> words) {
+        if (!shard.takesReceipts && ReceiptWrites.isMark(words)) {
+            return;
+        }
         shard.writes.add(Integer.toString(database).getBytes(US_ASCII));
         shard.writes.add(Integer.toString(words.size()).getBytes(US_ASCII));
         shard.writes.addAll(words);
@@ -196,7 +210,10 @@ final class StandbySink implements Sink {
         SlotSet complete = shard.slots.intersect(rules.complete());
         var position =
                 new StandbyPosition(
-                        versionPrefix + "-" + ++batches,
+                        versionPrefix
+                                + "-"
+                                + ++batches
+                                + (shard.takesReceipts ? StandbyPosition.WITH_RECEIPTS : ""),
                         List.of(
                                 new StandbyPosition.Part(
                                         shard.slots,

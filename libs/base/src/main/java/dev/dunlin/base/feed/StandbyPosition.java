@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 public record StandbyPosition(String version, List<Part> parts) {
     public static final StandbyPosition NONE = new StandbyPosition("", List.of());
 
+    /// A follower ends a version with this if it passes on receipts, and the shard takes them.
+    public static final String WITH_RECEIPTS = "-r";
+
     /// The position of some slots.
     ///
     /// @param timeMs the complete slots have every write of the source up to this Unix time
@@ -54,6 +57,11 @@ public record StandbyPosition(String version, List<Part> parts) {
         if (!version.matches("[0-9a-z-]{0,100}")) {
             throw new IllegalArgumentException("not a version");
         }
+    }
+
+    /// {@return whether the batch that has stored it came without the receipts of its writes} The versions that nodes make have no dash.
+    public boolean lacksReceipts() {
+        return version.contains("-") && !version.endsWith(WITH_RECEIPTS);
     }
 
     /// {@return the position of these slots alone}

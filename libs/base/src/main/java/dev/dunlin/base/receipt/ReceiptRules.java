@@ -25,6 +25,9 @@ public final class ReceiptRules {
     /// The name of the receipt that [#gap] makes.
     public static final String GAP_NAME = Kind.GAP.name("", "");
 
+    /// The name of the receipt that [#missingOwnIds] makes. It is kept and copied like a session's, but no session has an empty name.
+    public static final String MISSING_OWN_IDS_NAME = Kind.SESSION.name("", "");
+
     public enum Verdict {
         /// It has never run.
         NEW,
@@ -121,6 +124,16 @@ public final class ReceiptRules {
     /// {@return the horizon for data that lacks the receipts of its writes up to this Unix time}
     public static long horizonWithoutReceipts(long unixMs) {
         return unixMs + AHEAD_MS_MAX;
+    }
+
+    /// {@return the receipt that says that applications' own ids may have run up to this Unix time, without a receipt here}
+    ///
+    /// Such an id has no time, so none can count as new until the missing receipts would have expired.
+    ///
+    /// @param ownMs how long the receipt of an application's id is kept
+    public static Receipt missingOwnIds(long unixMs, long ownMs) {
+        return new Receipt(
+                MISSING_OWN_IDS_NAME, 0, 0, 0, 0, unixMs + ownMs, Outcome.PASSED, Receipt.NO_REPLY);
     }
 
     /// {@return the receipt that raises the horizon of one slot, because the slot has come without its receipts}

@@ -264,11 +264,25 @@ public final class Receipts {
         }
     }
 
-    /// Forgets the ids of applications, and lowers the horizon if it is above `horizonMsMax`.
-    public void flush(long horizonMsMax) {
-        for (int slot = 0; slot < sessionTable; slot++) {
+    /// {@return whether an application's own id may have run although it has no receipt; see [ReceiptRules#missingOwnIds]}
+    public boolean missesOwnIds(long unixMs) {
+        Receipt missing = find(ReceiptRules.MISSING_OWN_IDS_NAME, 0, false);
+        return missing != null && missing.keptUntilMs() >= unixMs;
+    }
+
+    /// Forgets the ids of applications in these slots, and that some are missing. Lowers the horizon if it is above `horizonMsMax`.
+    public void flush(SlotSet slots, long horizonMsMax) {
+        slots.forEach(slot -> {
             raiseHorizon(horizonMs(slot));
-            dropTable(slot);
+            dropTable(slot % sessionTable);
+        });
+        byte[] name = ReceiptRules.MISSING_OWN_IDS_NAME.getBytes(ISO_8859_1);
+        try (var key = new NativeCopy(allocator, name)) {
+            long hash = keyspace.hash(key.address(), name.length);
+            int ref = database.find(sessionTable, key.address(), name.length, hash);
+            if (ref != Allocator.NULL) {
+                delete(sessionTable, ref);
+            }
         }
         horizonMs = Math.min(horizonMs, horizonMsMax);
     }

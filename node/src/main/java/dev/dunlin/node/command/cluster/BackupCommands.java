@@ -44,6 +44,8 @@ final class BackupCommands {
         CommandException.check(next.equals(current) || next.isNewerThan(current), OTHER_HOLD);
         boolean byRestore = args.count() == 6;
         CommandException.check(!byRestore || args.is(5, SlotHold.RESTORE), RespError.SYNTAX);
+        // Slots that have come since the last tick must get their gap before they are released.
+        ctx.services().changeFeed().refresh();
         store(ctx, ctx.services().heldSlots().state().next(next, byRestore, importing(ctx)));
         // An archive or a standby must not get the first writes of the load.
         ctx.services().changeFeed().refresh();
@@ -102,6 +104,8 @@ final class BackupCommands {
         SlotHold current = ctx.services().heldSlots().current();
         CommandException.check(
                 serial == current.serial() && !current.slots().isEmpty(), OTHER_HOLD);
+        // The gap in the receipts precedes the keys.
+        ctx.services().changeFeed().refresh();
         ctx.client().holdSerial(serial);
         reply.ok();
     }

@@ -79,6 +79,14 @@ final class LoggedWrites {
         return writes;
     }
 
+    /// {@return the writes with this command} They are left to the caller, and [#run] skips them.
+    List<Write> take(String name) {
+        List<Write> taken =
+                writes.stream().filter(each -> each.command().name().equals(name)).toList();
+        writes.removeIf(each -> each.command().name().equals(name));
+        return taken;
+    }
+
     /// {@return the arguments of a write, which are valid until the next call}
     Args argumentsOf(Write write) {
         bound.bind(addresses, lengths, write.first(), write.count());

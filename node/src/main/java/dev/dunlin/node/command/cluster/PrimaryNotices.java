@@ -3,6 +3,7 @@ package dev.dunlin.node.command.cluster;
 
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.CommandContext;
@@ -10,6 +11,7 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.log.ReceiptLog;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.store.keyspace.FeedData;
 import dev.dunlin.store.keyspace.MigratingSlots;
 import dev.dunlin.store.keyspace.OpenSlots;
 import java.nio.charset.StandardCharsets;
@@ -52,9 +54,16 @@ final class PrimaryNotices {
 
     private static void feedMark(CommandContext ctx, String mark) {
         int colon = mark.indexOf(':');
-        ctx.keyspace()
-                .feed()
-                .read(mark.substring(0, Math.max(0, colon)), mark.substring(colon + 1));
+        FeedData feed = ctx.keyspace().feed();
+        boolean lackedReceipts = isStandby(feed) && feed.position().lacksReceipts();
+        feed.read(mark.substring(0, Math.max(0, colon)), mark.substring(colon + 1));
+        if (lackedReceipts && !isStandby(feed)) {
+            ctx.services().changeFeed().promotedWithoutReceipts();
+        }
+    }
+
+    private static boolean isStandby(FeedData feed) {
+        return feed.state().pairing().role() == Pairing.Role.STANDBY;
     }
 
     /// CLUSTER SETSLOT of a Valkey primary. The slot's new owner becomes known over the cluster bus.

@@ -5,26 +5,31 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedMarks;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.StandbyPosition;
+import dev.dunlin.base.receipt.Receipt;
+import dev.dunlin.base.receipt.ReceiptMark;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.command.log.ReceiptLog;
 import dev.dunlin.node.command.support.KeyRouting;
 import dev.dunlin.node.command.table.Command;
 import dev.dunlin.node.feed.ChangeFeed;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.FeedData;
+import java.util.List;
 
 /// `STANDBY APPLY pairing expected-version slots position [db count word ...]` applies writes of the source to a standby.
 ///
 /// The writes and the new position are one transaction in the log, so a failover or a crash keeps both or neither. The writes run like
-/// those of a primary on its replica.
+/// those of a primary on its replica. A [ReceiptMark] may be among them.
 ///
 /// Thread: runs on the node's loop.
 final class StandbyBatch {
     private static final int FIRST_WRITE = 6;
     private static final int ALL_DATABASES = -1;
+    private static final String MARK = "replconf";
 
     private static final RespError OTHER_POSITION =
             RespError.of("CONFLICT This shard has another role, other slots or another position");
@@ -32,6 +37,7 @@ final class StandbyBatch {
     private final CommandContext ctx;
     private final SlotSet slots;
     private final LoggedWrites writes;
+    private final List<ReceiptMark> receipts;
 
     /// The slots that lack a write, and why the first of those has failed.
     private SlotSet failed = SlotSet.EMPTY;
@@ -48,6 +54,33 @@ final class StandbyBatch {
                         FIRST_WRITE,
                         this::isAllowed,
                         "ERR This shard of the standby cannot apply ");
+        receipts = writes.take(MARK).stream().map(this::markOf).toList();
+    }
+
+    private ReceiptMark markOf(LoggedWrites.Write write) {
+        ReceiptMark mark;
+        try {
+            mark = write.count() == 3 ? ReceiptMark.parse(writes.argumentsOf(write).copy(2)) : null;
+        } catch (IllegalArgumentException _) {
+            throw new CommandException(RespError.SYNTAX);
+        }
+        if (mark == null) {
+            throw new CommandException(RespError.SYNTAX);
+        }
+        return mark;
+    }
+
+    private void apply(ReceiptMark mark) {
+        ReceiptLog log = ctx.runner().receiptLog();
+        switch (mark) {
+            case ReceiptMark.Put(Receipt receipt) -> log.put(receipt);
+            case ReceiptMark.Horizon(long unixMs) -> log.raiseHorizon(unixMs);
+            case ReceiptMark.Drop(SlotSet dropped) -> log.dropSlots(dropped.intersect(slots));
+            case ReceiptMark.Flush(long horizonMsMax, SlotSet flushed) ->
+                    ctx.services()
+                            .changeFeed()
+                            .followReceiptFlush(flushed.intersect(slots), horizonMsMax);
+        }
     }
 
     static void apply(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -67,6 +100,7 @@ final class StandbyBatch {
         ctx.runner()
                 .runTogether(() -> {
                     batch.writes.run(reply, batch::noteFailure);
+                    batch.receipts.forEach(batch::apply);
                     // The position of slots that are on their way here stays.
                     data.position(
                             data.position()
@@ -88,14 +122,21 @@ final class StandbyBatch {
         }
     }
 
-    /// A full standby can still be told to delete slots.
+    /// A full standby can still be told to delete slots. A session's receipt only replaces the last one.
     private boolean fits() {
         return ctx.services().hasRoomForStandby()
-                || writes.all().stream().noneMatch(each -> each.command().has(Flag.DENYOOM));
+                || (writes.all().stream().noneMatch(each -> each.command().has(Flag.DENYOOM))
+                        && receipts.stream().noneMatch(StandbyBatch::addsOwnId));
+    }
+
+    private static boolean addsOwnId(ReceiptMark mark) {
+        return mark instanceof ReceiptMark.Put(Receipt receipt)
+                && receipt.kind() == Receipt.Kind.OWN;
     }
 
     private boolean isAllowed(Command command, Args write) {
         return command.has(Flag.ALLOW_APPLY)
+                || command.name().equals(MARK)
                 || (LoggedWrites.staysInItsKeys(ctx, command)
                         && KeyRouting.usesOnly(command, write, slots));
     }

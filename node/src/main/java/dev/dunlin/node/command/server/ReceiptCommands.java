@@ -12,6 +12,7 @@ import static dev.dunlin.node.command.args.Flag.NO_MULTI;
 import static dev.dunlin.node.command.args.Flag.STALE;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
@@ -49,7 +50,7 @@ public final class ReceiptCommands {
     }
 
     private static void flush(CommandContext ctx, Args args, ReplyWriter reply) {
-        ctx.runner().receiptLog().flush(ctx.unixMs());
+        ctx.runner().receiptLog().flush(SlotSet.ALL, ctx.unixMs());
         reply.ok();
     }
 
