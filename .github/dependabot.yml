@@ -8,15 +8,15 @@ updates:
     groups:
       maven: {patterns: ["*"]}
   - package-ecosystem: npm
-    directories: [/controlplane/console, /examples/recipes]
+    directories: [/controlplane/console, /examples/recipes, /sdk/ioredis, /tools/once]
     schedule: {interval: weekly}
     groups:
       npm: {patterns: ["*"]}
   - package-ecosystem: gomod
-    directory: /chaos-tests/porcupine
+    directories: [/chaos-tests/porcupine, /sdk/go-redis]
     schedule: {interval: weekly}
   - package-ecosystem: pip
-    directory: /tools/site
+    directories: [/sdk/redis-py, /tools/site]
     schedule: {interval: weekly}
   - package-ecosystem: github-actions
     directories: [/, /.github/actions/*]

@@ -18,7 +18,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stages: [lint, test, system, terraform console containers chaos examples]
+        stages: [lint, test, system, terraform console containers chaos examples sdk]
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:

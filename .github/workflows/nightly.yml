@@ -295,6 +295,22 @@ jobs:
       - if: success() || failure()
         run: sudo bin/dev adoption
 
+  once:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/toolchain
+      - run: bin/dev build
+      - run: bin/dev once
+        timeout-minutes: 40
+      - if: always()
+        uses: ./.github/actions/upload-reports
+        with:
+          name: once
+
   runbooks:
     runs-on: ubuntu-24.04
     timeout-minutes: 60

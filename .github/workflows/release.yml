@@ -27,11 +27,17 @@ jobs:
         with:
           distribution: temurin
           java-version: "25"
+      - uses: actions/setup-node@v6
+        with:
+          node-version: "26"
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
       - name: Check that the tag is the version
         run: test "$GITHUB_REF_NAME" = "v$(bin/dev version)"
       - run: bin/dev package --this-arch
       - if: matrix.architecture != 'amd64'
-        run: rm -r target/packages/maven target/packages/SHA256SUMS
+        run: rm -r target/packages/{maven,SHA256SUMS,dunlin-ioredis-*,dunlin_redis-*,dunlin-go-redis*}
       - uses: actions/upload-artifact@v7
         with:
           name: packages-${{ matrix.architecture }}

@@ -21,7 +21,9 @@ runs:
           target/fuzz/*/found
           target/fuzz/*/*.log
           target/logs
+          target/once
           target/planted-bugs
           target/scale
+          target/sdk
           **/target/surefire-reports
         retention-days: 14

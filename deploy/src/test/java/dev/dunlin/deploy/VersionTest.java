@@ -31,10 +31,16 @@ class VersionTest {
         for (String file :
                 List.of(
                         "sdk/bom/pom.xml",
+                        "sdk/lettuce/README.md",
                         "sdk/test/consumers/pom.xml",
                         "docs/applications/testing.md")) {
             assertThat(versionIn(file)).as(file).isEqualTo(version);
         }
+        assertThat(Files.readString(Checkout.path("sdk/ioredis/package.json")))
+                .contains("\"version\": \"" + version + "\"");
+        // Python spells a suffix differently.
+        assertThat(Files.readString(Checkout.path("sdk/redis-py/pyproject.toml")))
+                .contains("\nversion = \"" + version.replaceFirst("-.*", ""));
         assertThat(Files.readString(Checkout.path("deploy/compose/compose.yaml")))
                 .contains("dunlin:" + version + "}");
         assertThat(Files.readString(Checkout.path("deploy/helm/dunlin/Chart.yaml")))
