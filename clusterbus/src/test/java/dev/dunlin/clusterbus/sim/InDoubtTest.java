@@ -22,17 +22,17 @@ class InDoubtTest {
     private static final int SLOT = 0;
     private static final long TIMEOUT_MS = SimCluster.config().nodeTimeoutMs();
 
-    /// Three shards for even seeds, and otherwise one, in which all nodes vote.
     private static void simulate(Consumer<SimCluster> story) {
-        Seeds.forEachSeed(
-                SEEDS,
-                seed -> {
-                    boolean one = seed % 2 == 1;
-                    var config = SimCluster.config(10, one ? VoterSet.ALL : VoterSet.PRIMARIES);
-                    var cluster = LosslessScenarios.start(seed, one ? 1 : 3, 2, config, true, 1);
-                    cluster.node(0).host.busySlot = SLOT;
-                    story.accept(cluster);
-                });
+        Seeds.forEachSeed(SEEDS, seed -> simulate(seed, story));
+    }
+
+    /// Three shards for an even seed, and otherwise one, in which all nodes vote.
+    private static void simulate(long seed, Consumer<SimCluster> story) {
+        boolean one = seed % 2 == 1;
+        var config = SimCluster.config(10, one ? VoterSet.ALL : VoterSet.PRIMARIES);
+        var cluster = LosslessScenarios.start(seed, one ? 1 : 3, 2, config, true, 1);
+        cluster.node(0).host.busySlot = SLOT;
+        story.accept(cluster);
     }
 
     /// Makes writes that the replicas have but cannot acknowledge, then some that they lack, and freezes the primary.
@@ -124,6 +124,34 @@ class InDoubtTest {
 
             assertThat(checkAnswers(cluster, old)).startsWith(true).endsWith(false);
         });
+    }
+
+    @Test
+    void givenANewPrimaryWithAllWrites_whenItDiesBeforeItCommits_thenTheLostOnesAreNotAnswered() {
+        // With other seeds, the old primary is elected again and nothing is lost.
+        simulate(
+                1,
+                cluster -> {
+                    SimNode old = cluster.requireServing(SLOT);
+                    SimNode ahead = cluster.replicasOf(old).getFirst();
+                    SimNode behind = cluster.replicasOf(old).getLast();
+                    behind.host.linkCut = true;
+                    ahead.host.inSync.diskIsStuck = true;
+                    write(cluster, old);
+                    cluster.runUntil(() -> ahead.offset() > behind.offset(), 1, SECONDS);
+                    cluster.freeze(old);
+                    cluster.runUntil(() -> ahead.view().isPrimary(), 20, SECONDS);
+                    cluster.thaw(old);
+                    cluster.runFor(TIMEOUT_MS * 3 / 10);
+
+                    cluster.kill(ahead);
+                    behind.host.linkCut = false;
+                    ahead.host.inSync.diskIsStuck = false;
+                    cluster.runUntil(() -> behind.view().isPrimary(), 20, SECONDS);
+                    cluster.restart(ahead);
+
+                    assertThat(checkAnswers(cluster, old)).contains(false);
+                });
     }
 
     @Test

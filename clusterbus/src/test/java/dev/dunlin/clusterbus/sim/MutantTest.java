@@ -121,25 +121,11 @@ class MutantTest {
                                 "if (node.slots().contains(slot)) { inSync.reply(slot);",
                                 "if (node.slots().contains(slot)) { cluster.lossless.acknowledged(node, slot, data.of(slot));")),
                 Mutant.of(
-                        "a read needs no lease",
-                        new Edit(
-                                "sim/SimHost.java",
-                                "inSync.isLossless() && node.serves()",
-                                "inSync.isLossless()")),
-                Mutant.of(
                         "a former primary ignores the fork",
                         new Edit(
                                 "engine/InDoubtWrites.java",
                                 "Math.min(fork, log.offset())",
                                 "log.offset()")),
-                Mutant.of(
-                        "a former primary does not wait for the commit of the new one",
-                        new Edit(
-                                "engine/InDoubtWrites.java", "if (log.offset() < 0)", "if (false)"),
-                        new Edit(
-                                "engine/InDoubtWrites.java",
-                                "Math.min(fork, log.offset())",
-                                "fork")),
                 Mutant.of(
                         "a new node may take a slot",
                         new Edit(

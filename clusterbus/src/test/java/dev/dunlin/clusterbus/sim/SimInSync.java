@@ -23,15 +23,7 @@ final class SimInSync {
     private static final long ACK_MICROS_MAX = 5_000;
 
     /// A reply that shows `history`, and may be sent when the log is committed up to `offset`.
-    ///
-    /// @param acknowledged the last write of the slot that was acknowledged before the request
-    record Reply(
-            int slot,
-            Write history,
-            long offset,
-            int period,
-            Write acknowledged,
-            boolean isOfWrite) {}
+    record Reply(int slot, Write history, long offset, int period, boolean isOfWrite) {}
 
     /// A reply that was in doubt, and what has become of it.
     record Decided(Reply reply, boolean isSent) {}
@@ -224,13 +216,17 @@ final class SimInSync {
 
     private void reply(int slot, boolean isOfWrite) {
         if (view.lossless() && cluster.lossless.isPromised(node)) {
+            // The reply may be sent however late, so it must be fresh now.
+            if (!host.data.of(slot).contains(cluster.lossless.lastAcknowledged(slot))) {
+                throw cluster.failure(
+                        LosslessInvariant.LOSS + ": n" + node.index + " makes a stale reply");
+            }
             replies.add(
                     new Reply(
                             slot,
                             host.data.of(slot),
                             host.data.offset(),
                             inDoubt.period(),
-                            cluster.lossless.lastAcknowledged(slot),
                             isOfWrite));
             sendReplies();
         }
@@ -278,10 +274,6 @@ final class SimInSync {
     }
 
     private void send(Reply reply) {
-        if (!reply.history().contains(reply.acknowledged())) {
-            throw cluster.failure(
-                    LosslessInvariant.LOSS + ": n" + node.index + " sends a stale reply");
-        }
         cluster.lossless.acknowledged(node, reply.slot(), reply.history());
     }
 
