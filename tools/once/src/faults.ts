@@ -50,7 +50,7 @@ export class Faults {
     const pid = await this.cluster.pidOf(shard.primary);
     if (!readFileSync(`/proc/${pid}/maps`, 'utf8').includes(LIBRARY)) throw new Error(`the node on port ${shard.primary} has not loaded ${LIBRARY}`);
     await this[fault](shard, pid, other);
-    await this.cluster.heal();
+    await this.load.slowlyDuring(() => this.cluster.heal());
   }
 
   /** Ends a freeze or a partition, also when the run is interrupted. */

@@ -6,12 +6,14 @@ import { TAGS } from './workload.js';
 const TICK_MS = 200;
 /** So each driver makes 120 calls a second. */
 const CALLS_PER_TICK = 24;
+const CALLS_PER_SLOW_TICK = 3;
 /** A rush lasts until each driver has this many answers. */
 const RUSH_ANSWERS = 3 * CALLERS;
 
 /** Sets the pace of all drivers. */
 export class Load {
   #timer: NodeJS.Timeout | undefined;
+  #callsPerTick = CALLS_PER_TICK;
 
   constructor(private readonly drivers: Driver[]) {}
 
@@ -20,7 +22,7 @@ export class Load {
   }
 
   start(): void {
-    this.#timer = setInterval(() => this.drivers.forEach((driver) => driver.start(CALLS_PER_TICK, TAGS)), TICK_MS);
+    this.#timer = setInterval(() => this.drivers.forEach((driver) => driver.start(this.#callsPerTick, TAGS)), TICK_MS);
   }
 
   /**
@@ -36,6 +38,13 @@ export class Load {
     await this.#until('every driver gets answers', (driver) => driver.history.length >= (goals.get(driver) ?? 0));
     await fault();
     for (const driver of this.drivers) driver.onAnswer = () => undefined;
+  }
+
+  /** Leaves most of the CPU to this work, such as the start of nodes. */
+  async slowlyDuring(work: () => Promise<void>): Promise<void> {
+    this.#callsPerTick = CALLS_PER_SLOW_TICK;
+    await work();
+    this.#callsPerTick = CALLS_PER_TICK;
   }
 
   connected(): Promise<void> {
