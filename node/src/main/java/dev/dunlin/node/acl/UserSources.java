@@ -60,6 +60,9 @@ public final class UserSources {
     /// The users that the stored configuration has deleted. The node's own files do not bring them back.
     private final Set<String> deleted = new HashSet<>();
 
+    /// Whether the ACL file that was last loaded whole has a line for `default`.
+    private boolean fileNamesDefault;
+
     public UserSources(Users users, Settings settings) {
         this.users = users;
         this.settings = settings;
@@ -83,13 +86,27 @@ public final class UserSources {
 
     /// Same as [#load()], with the text of the ACL file.
     public void load(String text) throws IOException {
-        replace(Declarations.ofFile(settings.get(AccessDirectives.ACL_FILE), text, users, STRICT));
+        replaceByFile(declaredIn(text));
+    }
+
+    private Map<String, Rights> declaredIn(String text) throws IOException {
+        return Declarations.ofFile(settings.get(AccessDirectives.ACL_FILE), text, users, STRICT);
+    }
+
+    private void replaceByFile(Map<String, Rights> declared) {
+        fileNamesDefault = declared.containsKey(User.DEFAULT);
+        replace(declared);
     }
 
     /// Same, for a file that has changed while the node runs. Its valid lines count even if this throws, so that a mistake keeps no removed user.
     public void reload(String text) throws IOException {
         try {
-            load(text);
+            Map<String, Rights> declared = declaredIn(text);
+            if (fileNamesDefault && !declared.containsKey(User.DEFAULT)) {
+                throw new IOException(
+                        "no line names the user default any more, so it stays as it is; restore its line, because ACL LOAD or a restart would give it all rights");
+            }
+            replaceByFile(declared);
         } catch (IOException e) {
             replace(Declarations.salvage(text, users, toDeclare()));
             throw e;

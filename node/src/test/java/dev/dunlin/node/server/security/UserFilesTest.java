@@ -326,6 +326,18 @@ class UserFilesTest {
     }
 
     @Test
+    void givenATypoInTheNameOfDefault_whenTheFileIsReloaded_thenTheNodeKeepsItsPassword() throws Exception {
+        write("users.acl", "user default on >admin +@all\n");
+        try (Node node = start("aclfile users.acl\naclfile-auto-reload yes")) {
+            write("users.acl", "user defualt on >admin +@all\n");
+
+            Await.until("it is reloaded", () -> accepts(node, "defualt", "admin"));
+            assertThat(accepts(node, "default", "any")).isFalse();
+            assertThat(accepts(node, "default", "admin")).isTrue();
+        }
+    }
+
+    @Test
     void givenRenamedCommands_whenClientsAndTheLogUseThem_thenOnlyTheLogKnowsTheOldNames()
             throws Exception {
         try (Node node =
