@@ -489,7 +489,7 @@ public final class HealthChecks {
                     .noting(
                             Advice.of(
                                     "it is an empty node, which may be a member that has lost its files, so name another member."
-                                            + " Only if there is no cluster yet, run ",
+                                            + " Only if there is no cluster yet, or all nodes are empty and you will restore a backup, run ",
                                     Advice.clusterctl("create", someAddress(), "HOST:PORT...")));
         }
         return ShardDurability.anyHasRecord(snapshot)

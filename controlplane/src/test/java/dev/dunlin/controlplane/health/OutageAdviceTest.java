@@ -171,6 +171,17 @@ class OutageAdviceTest {
                 snapshot(), Plan.Kind.RECOVER, new Recover.Request(missing, List.of(), null));
     }
 
+    @Test
+    void givenOnlyAWipedNode_whenRecovered_thenItIsRefusedAndARestoreIsAdvised() {
+        var view = ClusterNodesParser.parse(id(1) + " 192.0.2.1:6379@16379 myself,master - 0 0 0 connected");
+        var wiped = new ClusterSnapshot(new Topology(view), Map.of(view.getFirst().address(), new Report.Answered(view, Map.of(), Map.of())));
+        var request = new Recover.Request(Recover.Missing.BACKUP, List.of(), null, 50_000);
+
+        Refused refused = catchThrowableOfType(Refused.class, () -> Recover.plan(wiped, Plan.Kind.RECOVER, request));
+
+        assertThat(refused).hasMessageContaining("no cluster to recover");
+    }
+
     private Refused refusal(Recover.Missing missing) {
         return catchThrowableOfType(Refused.class, () -> plan(missing));
     }

@@ -95,6 +95,12 @@ public final class Recover {
     /// {@return a plan without steps if every shard has a working primary and a majority is left}
     public static Plan plan(ClusterSnapshot snapshot, Plan.Kind kind, Request request)
             throws Refused {
+        if (snapshot.isOfNoCluster()) {
+            throw new Refused(
+                    Refused.Code.PRECONDITION,
+                    snapshot.topology().nodes().getFirst().name() + " has no slots and knows no other node, so it has no cluster to recover",
+                    Advice.of("name another member with --seed. If all nodes have lost their files, run ", clusterctl("create", "HOST:PORT..."), " and then ", clusterctl("restore", "PLACE")));
+        }
         var recover = new Recover(snapshot, request);
         recover.requireFinalState();
         List<Survivors.Shard> shards = recover.survivors.shards();
