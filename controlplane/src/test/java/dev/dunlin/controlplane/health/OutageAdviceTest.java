@@ -173,11 +173,20 @@ class OutageAdviceTest {
 
     @Test
     void givenOnlyAWipedNode_whenRecovered_thenItIsRefusedAndARestoreIsAdvised() {
-        var view = ClusterNodesParser.parse(id(1) + " 192.0.2.1:6379@16379 myself,master - 0 0 0 connected");
-        var wiped = new ClusterSnapshot(new Topology(view), Map.of(view.getFirst().address(), new Report.Answered(view, Map.of(), Map.of())));
+        var view =
+                ClusterNodesParser.parse(
+                        id(1) + " 192.0.2.1:6379@16379 myself,master - 0 0 0 connected");
+        var wiped =
+                new ClusterSnapshot(
+                        new Topology(view),
+                        Map.of(
+                                view.getFirst().address(),
+                                new Report.Answered(view, Map.of(), Map.of())));
         var request = new Recover.Request(Recover.Missing.BACKUP, List.of(), null, 50_000);
 
-        Refused refused = catchThrowableOfType(Refused.class, () -> Recover.plan(wiped, Plan.Kind.RECOVER, request));
+        Refused refused =
+                catchThrowableOfType(
+                        Refused.class, () -> Recover.plan(wiped, Plan.Kind.RECOVER, request));
 
         assertThat(refused).hasMessageContaining("no cluster to recover");
     }

@@ -98,8 +98,13 @@ public final class Recover {
         if (snapshot.isOfNoCluster()) {
             throw new Refused(
                     Refused.Code.PRECONDITION,
-                    snapshot.topology().nodes().getFirst().name() + " has no slots and knows no other node, so it has no cluster to recover",
-                    Advice.of("name another member with --seed. If all nodes have lost their files, run ", clusterctl("create", "HOST:PORT..."), " and then ", clusterctl("restore", "PLACE")));
+                    snapshot.topology().nodes().getFirst().name()
+                            + " has no slots and knows no other node, so it has no cluster to recover",
+                    Advice.of(
+                            "name another member with --seed. If all nodes have lost their files, run ",
+                            clusterctl("create", "HOST:PORT..."),
+                            " and then ",
+                            clusterctl("restore", "PLACE")));
         }
         var recover = new Recover(snapshot, request);
         recover.requireFinalState();

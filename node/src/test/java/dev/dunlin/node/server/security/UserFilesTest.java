@@ -326,7 +326,8 @@ class UserFilesTest {
     }
 
     @Test
-    void givenATypoInTheNameOfDefault_whenTheFileIsReloaded_thenTheNodeKeepsItsPassword() throws Exception {
+    void givenATypoInTheNameOfDefault_whenTheFileIsReloaded_thenTheNodeKeepsItsPassword()
+            throws Exception {
         write("users.acl", "user default on >admin +@all\n");
         try (Node node = start("aclfile users.acl\naclfile-auto-reload yes")) {
             write("users.acl", "user defualt on >admin +@all\n");
