@@ -96,7 +96,9 @@ final class BlockedCalls implements KeyWaiters.Engine {
         ctx.enter(client, ctx.services().exactTime().toEpochMilli());
         RespError refusal = guards.admit(ctx, client, command, args, true);
         if (refusal == null) {
-            once.timedOut(requireNonNull(client.requestId()), timedOut, scratch);
+            refusal = once.timedOut(requireNonNull(client.requestId()), timedOut, scratch);
+        }
+        if (refusal == null) {
             return timedOut;
         }
         return Guards.holds(refusal) ? null : refused(command, refusal);

@@ -216,13 +216,17 @@ final class OnceRequests {
     /// The wait of a request with an id has timed out. Its receipt keeps a copy that is still on its way from popping for nobody.
     ///
     /// @param scratch has no replies, and has none afterwards
-    void timedOut(RequestId id, Consumer<ReplyWriter> timedOut, ReplyWriter scratch) {
-        if (room.refusal(id, false) == null) {
+    /// @return why there is no room for the receipt, or null
+    @Nullable RespError timedOut(
+            RequestId id, Consumer<ReplyWriter> timedOut, ReplyWriter scratch) {
+        RespError refusal = room.refusal(id, false);
+        if (refusal == null) {
             long mark = scratch.mark();
             long versionedBefore = scratch.versionedParts();
             timedOut.accept(scratch);
             ran(id, scratch, mark, versionedBefore);
             scratch.rewind(mark);
         }
+        return refusal;
     }
 }
