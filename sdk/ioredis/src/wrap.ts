@@ -44,7 +44,14 @@ function interceptCommands(client: AnyClient, sender: Sender): void {
   const batches = new WeakMap<PipelineStream, Command[]>();
 
   const submit = (batch: Command[]): void => {
-    for (const request of assembler.add(batch)) {
+    const requests = [...assembler.add(batch)];
+    if (requests.filter((request) => request.ownId !== undefined).length > 1) {
+      // The second command would count as a repeat of the first.
+      const error = new TypeError('withId names one write, but this pipeline has several commands. Use multi() instead.');
+      for (const command of batch) command.reject(error);
+      return;
+    }
+    for (const request of requests) {
       // Each request remembers its database, so SELECT need not wait for those before it.
       if (nameOf(request.last) === 'select') router.forward(request.last);
       else sender.submit(request);

@@ -181,6 +181,13 @@ export function commonCases(connect: Connect, node: Node, nodes: Node[]): void {
     }
   });
 
+  test('givenOwnId_whenPipelineHasTwoWrites_thenBothAreRefused', async (t) => {
+    const redis = open(t);
+    const replies = await (withId(redis, 'two') as Redis).pipeline().incr('{a}n').incr('{a}n').exec();
+    assert.deepEqual(replies?.map(([error]) => error?.name), ['TypeError', 'TypeError']);
+    assert.equal(await redis.get('{a}n'), null);
+  });
+
   test('givenDuplicate_whenReplyIsLost_thenWriteRunsOnce', async (t) => {
     const copy = (open(t) as Redis).duplicate();
     t.after(() => copy.disconnect());
