@@ -17,6 +17,7 @@ from redis.commands.metadata import CommandPolicies, RequestPolicy, ResponsePoli
 from redis.retry import Retry
 
 from dunlin_redis import UnknownOutcomeError, exactly_once, preset, with_id
+from dunlin_redis._commands import block_seconds
 from dunlin_redis._ids import Sessions
 from network import Fault, Network
 
@@ -331,20 +332,24 @@ def test_given_ask_when_replies_are_lost_then_each_write_runs_once(app: App) -> 
 
 
 @for_classes(CLUSTERS)
-def test_given_moved_when_replies_are_lost_then_each_write_runs_once(app: App) -> None:
+@pytest.mark.parametrize("form", ["command", "pipeline", "transaction"])
+def test_given_moved_when_the_reply_is_lost_then_the_write_runs_once(app: App, form: str) -> None:
+    # Each form has its own client, because a lost reply starts a refresh that corrects the slot.
     client = app.connect()
     app.run(client.get(app.key))
-    wrong = client.get_node_from_key("{a}")
-    for write, reply in (
-        (lambda: client.incr(app.key), 1),
-        (lambda: client.pipeline(False).incr(app.key).execute(), [2]),
-        (app.transaction, [3, 1]),
-    ):
-        # A read finishes the refresh that the last loss has requested.
-        app.run(client.get(app.key))
-        client.nodes_manager.slots_cache[client.keyslot(app.key)] = [wrong]
-        app.network.plan(NONE, LOSE_REPLY)
-        assert app.run(write()) == reply
+    client.nodes_manager.slots_cache[client.keyslot(app.key)] = [client.get_node_from_key("{a}")]
+    write, reply = {
+        "command": (lambda: client.incr(app.key), 1),
+        "pipeline": (lambda: client.pipeline(False).incr(app.key).execute(), [1]),
+        "transaction": (app.transaction, [1, 1]),
+    }[form]
+    app.network.plan(NONE, LOSE_REPLY)
+    assert app.run(write()) == reply
+
+
+def test_given_wait_when_its_timeout_is_above_the_sockets_then_it_is_awaited() -> None:
+    assert block_seconds(["WAIT", 1, 2500]) == 2.5
+    assert block_seconds(["WAITAOF", 1, 1, 0]) == float("inf")
 
 
 def test_given_a_fork_when_taking_an_id_then_the_parents_sessions_are_not_used(

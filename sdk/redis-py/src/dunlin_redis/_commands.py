@@ -58,6 +58,8 @@ def block_seconds(args: Args) -> float:
     try:
         if name in _TIMEOUT_POSITIONS:
             return max(float(args[_TIMEOUT_POSITIONS[name]]), 0) or math.inf
+        if name in ("wait", "waitaof"):
+            return max(float(args[-1]), 0) / 1000 or math.inf
         if name in ("xread", "xreadgroup"):
             options = [_word(argument) for argument in args[4 if name == "xreadgroup" else 1 :]]
             position = options.index("block", 0, options.index("streams"))

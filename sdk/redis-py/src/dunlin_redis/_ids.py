@@ -23,6 +23,8 @@ def with_id(request_id: str | bytes) -> Iterator[None]:
     A repeat with that id, also from another process, gets the first reply and does not run,
     for as long as the node keeps the receipt (a day by default).
     """
+    if not isinstance(request_id, str | bytes):
+        raise TypeError(f"an id must be str or bytes, not {type(request_id).__name__}")
     encoded = request_id.encode() if isinstance(request_id, str) else request_id
     if not 1 <= len(encoded) <= MAX_ID_BYTES:
         raise ValueError(f"an id must have 1 to {MAX_ID_BYTES} bytes, not {len(encoded)}")
