@@ -3,6 +3,10 @@ package dev.dunlin.node.command;
 
 import dev.dunlin.base.receipt.ReceiptRules;
 import dev.dunlin.node.resp.RespError;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The errors of requests with ids. Packages for client libraries depend on their codes, and on the time that follows two of them.
 final class OnceErrors {
@@ -33,7 +37,23 @@ final class OnceErrors {
             RespError.of(
                     "TRYAGAIN The slot is migrating key by key, so a receipt could not follow");
 
+    /// The codes after which clients send a request again.
+    private static final Pattern REFUSAL =
+            Pattern.compile(
+                    "-((?:ASK|BUSY|CLUSTERDOWN|LOADING|MASTERDOWN|MOVED|NOREPLICAS|NOSCRIPT|READONLY|TRYAGAIN|UNBLOCKED)(?: .*)?)\r\n",
+                    Pattern.DOTALL);
+
     private OnceErrors() {}
+
+    /// {@return the error for a repeat if the stored reply looks like a refusal, or else null} A script can return any error, and its client
+    /// would retry until it gives up.
+    static @Nullable RespError ofStoredRefusal(byte[] reply) {
+        if (reply.length == 0 || reply[0] != '-') {
+            return null;
+        }
+        Matcher refusal = REFUSAL.matcher(new String(reply, StandardCharsets.ISO_8859_1));
+        return refusal.matches() ? RespError.ofBytes("HASRUN " + refusal.group(1)) : null;
+    }
 
     static RespError gone(long unixMs) {
         return RespError.of(

@@ -183,7 +183,10 @@ final class OnceRequests {
 
     private void repeat(Receipt receipt, ReplyWriter reply) {
         Outcome outcome = receipt.outcome();
-        if (outcome == Outcome.ANY_RESP) {
+        RespError ambiguous = OnceErrors.ofStoredRefusal(receipt.reply());
+        if (ambiguous != null) {
+            error(ambiguous).accept(reply);
+        } else if (outcome == Outcome.ANY_RESP) {
             StoredReply.write(receipt.reply(), reply);
         } else if (outcome == Outcome.RAN) {
             error(OnceErrors.REPLY_NOT_STORED).accept(reply);

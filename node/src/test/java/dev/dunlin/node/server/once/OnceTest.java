@@ -108,6 +108,16 @@ class OnceTest {
         assertThat(send("GET a")).isEqualTo("$1");
     }
 
+    @Test
+    void givenAScriptErrorThatLooksLikeARefusal_whenRepeated_thenItIsMarkedAsAResult() {
+        String[] words = {
+            "ONCE", "ID", "p", "EVAL", "return redis.error_reply('BUSY locked')", "0"
+        };
+
+        assertThat(client.call(words)).isEqualTo("-BUSY locked");
+        assertThat(client.call(words)).isEqualTo("-HASRUN BUSY locked");
+    }
+
     private String transaction(String exec) {
         send("MULTI");
         send("INCR a");
