@@ -244,6 +244,8 @@ def test_given_an_own_id_when_repeated_then_the_write_runs_once(app: App) -> Non
     for _ in range(2):
         with with_id(f"payment \0{app.key}"):
             assert app.run(client.incr(app.key)) == 1
+            with pytest.raises(redis.DataError, match="that has run"):
+                app.run(client.incr(app.key))
         with with_id(f"order {app.key}"):
             assert app.transaction() == [2, 1]
     with with_id(f"order {app.key}"):
@@ -345,6 +347,23 @@ def test_given_moved_when_the_reply_is_lost_then_the_write_runs_once(app: App, f
     }[form]
     app.network.plan(NONE, LOSE_REPLY)
     assert app.run(write()) == reply
+
+
+@for_classes([redis.Redis])
+def test_given_an_own_id_when_watch_aborts_then_the_block_may_try_again(app: App) -> None:
+    client = app.connect()
+    changes = [5]
+
+    def double(pipeline: Any) -> None:
+        value = int(pipeline.get(app.key) or 0)
+        if changes:
+            app.nodes[0].set(app.key, changes.pop())
+        pipeline.multi()
+        pipeline.set(app.key, 2 * value)
+
+    with with_id(f"double {app.key}"):
+        client.transaction(double, app.key)
+    assert app.stored() == 10
 
 
 def test_given_wait_when_its_timeout_is_above_the_sockets_then_it_is_awaited() -> None:

@@ -12,7 +12,7 @@ from redis.backoff import NoBackoff
 from . import _asyncio, _sync
 from ._calls import ClientState
 from ._errors import UnknownOutcomeError
-from ._ids import with_id
+from ._ids import has_client, with_id
 
 __all__ = ["UnknownOutcomeError", "exactly_once", "preset", "with_id"]
 
@@ -59,4 +59,5 @@ def exactly_once[Client: _AnyClient](client: Client, *, retry_seconds: float = 3
         _asyncio.install(client, state)
     else:
         raise TypeError(f"exactly_once takes a Redis or a RedisCluster, not {type(client)}")
+    has_client.set()
     return client

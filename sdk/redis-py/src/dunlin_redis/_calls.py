@@ -37,7 +37,12 @@ class Request:
         self._pinned = pinned
         self._error_before_fetch: Exception | None = None
         writes = [kind for kind in kinds if kind.effect is Effect.WRITE]
-        self.own_id = own_id.get() if writes else None
+        self._block = own_id.get() if writes else None
+        if self._block and self._block.has_run:
+            raise exceptions.DataError(
+                "with_id names one write, and that has run; give the next one an id of its own"
+            )
+        self.own_id = self._block.value if self._block else None
         # A cluster has no slot for the receipt of a write without keys.
         self.has_id = self.own_id is not None or any(
             kind.has_keys or not state.cluster for kind in writes
@@ -103,6 +108,8 @@ class Request:
         return error if expired else _RETRY
 
     def _known(self, result: object) -> object:
+        if self._block and not isinstance(result, Exception):
+            self._block.has_run = True
         while self._ids:
             self._state.sessions.give_back(self._ids.popitem()[1])
         return result

@@ -3,6 +3,7 @@
 
 import os
 import secrets
+import threading
 import time
 from collections import deque
 from collections.abc import Iterator
@@ -13,7 +14,18 @@ from dataclasses import dataclass
 MAX_IDLE_SESSIONS = 16_384
 MAX_ID_BYTES = 256
 
-own_id: ContextVar[bytes | None] = ContextVar("dunlin_redis.own_id", default=None)
+
+@dataclass(slots=True)
+class OwnId:
+    """The id of one `with_id` block."""
+
+    value: bytes
+    has_run: bool = False
+
+
+own_id: ContextVar[OwnId | None] = ContextVar("dunlin_redis.own_id", default=None)
+# Set by `exactly_once`, because any other client would ignore the id.
+has_client = threading.Event()
 
 
 @contextmanager
@@ -28,7 +40,9 @@ def with_id(request_id: str | bytes) -> Iterator[None]:
     encoded = request_id.encode() if isinstance(request_id, str) else request_id
     if not 1 <= len(encoded) <= MAX_ID_BYTES:
         raise ValueError(f"an id must have 1 to {MAX_ID_BYTES} bytes, not {len(encoded)}")
-    with own_id.set(encoded):
+    if not has_client.is_set():
+        raise RuntimeError("with_id needs a client that has been passed to exactly_once")
+    with own_id.set(OwnId(encoded)):
         yield
 
 
