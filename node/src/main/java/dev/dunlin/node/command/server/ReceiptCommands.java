@@ -38,7 +38,7 @@ public final class ReceiptCommands {
     // spotless:off
     public static List<Command> table() { return List.of(
         //       name             arity  handler                 category       flags
-        command(OncePrefix.NAME,  -4,    ReceiptCommands::once,  "transaction", NOSCRIPT, NO_MULTI, LOADING, STALE, MOVABLEKEYS),
+        command(OncePrefix.NAME,  -4,    ReceiptCommands::once,  "",            NOSCRIPT, NO_MULTI, LOADING, STALE, MOVABLEKEYS),
         container("receipts", -2, "", List.of(
         command("receipts|flush", 2,     ReceiptCommands::flush, "",            WRITE, ADMIN, NOSCRIPT, NO_MULTI, FLUSHES)
                 .reaching(Reach.ALL_DATABASES),
