@@ -19,6 +19,7 @@ import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Checkout;
+import dev.dunlin.testkit.Io;
 import dev.dunlin.testkit.Opened;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
@@ -31,6 +32,7 @@ import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -139,10 +141,11 @@ class ReleaseFixturesTest {
     void givenItsJournalsAndEvents_whenRead_thenEveryFieldIsKept(String release) throws Exception {
         var fixture = new ReleaseFixture(release, temp);
         Path directory = fixture.path("cluster/controlplane");
-        List<String> stored = new ArrayList<>();
-        for (Path file : fixture.files(".*(\\.journal|/events\\.jsonl)")) {
-            Files.readAllLines(file).forEach(line -> stored.add(line.substring(line.indexOf('{'))));
-        }
+        List<String> stored = records(fixture.files(".*/(events|stalls)\\.jsonl"));
+        stored.sort(
+                Comparator.comparingLong(
+                        event -> Io.get(() -> JSON.readTree(event)).path("number").asLong()));
+        stored.addAll(records(fixture.files(".*\\.journal")));
 
         List<Object> read =
                 new ArrayList<>(new EventLog(directory).latest(_ -> true, Integer.MAX_VALUE));
@@ -157,6 +160,14 @@ class ReleaseFixturesTest {
                     JSON.readTree(stored.get(i)),
                     JSON.readTree(JournalCodec.write(read.get(i))));
         }
+    }
+
+    private static List<String> records(List<Path> files) throws IOException {
+        List<String> all = new ArrayList<>();
+        for (Path file : files) {
+            Files.readAllLines(file).forEach(line -> all.add(line.substring(line.indexOf('{'))));
+        }
+        return all;
     }
 
     private static void assertKept(String path, JsonNode stored, JsonNode read) {

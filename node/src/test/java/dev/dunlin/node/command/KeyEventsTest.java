@@ -21,9 +21,9 @@ class KeyEventsTest {
             "increx|b?[lr]m?pop|b?lmovem?|b?rpoplpush|smove|bzpopm..|b?zmpop|rename(nx)?|move|restore-asking|migrate"
                     + "|hp?expire(at)?|hgetex|hgetdel|xgroup\\|.*|xreadgroup|x(auto)?claim";
 
-    /// Redis has no event for them either.
+    /// They change no key, or Redis has no event for them either.
     private static final String SILENT =
-            "flush(all|db)|swapdb|function\\|.*|pfdebug|xack|xnack|xcfgset|xidmprecord|trimslots|cluster\\|.*";
+            "flush(all|db)|swapdb|function\\|.*|pfdebug|xack|xnack|xcfgset|xidmprecord|trimslots|cluster\\|.*|receipts\\|flush";
 
     @Test
     void givenTheWriteCommands_whenOneHasNoEvent_thenThatIsOnPurpose() {

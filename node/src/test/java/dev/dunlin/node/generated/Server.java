@@ -125,6 +125,8 @@ final class Server implements AutoCloseable {
     /// Call this after FLUSHALL.
     void requireAllFreed() {
         onLoop(ctx -> {
+            // FLUSHALL keeps the receipt that a migration key by key has left.
+            ctx.keyspace().receipts().clear();
             // The table of drafts stays after its first use.
             if (ctx.keyspace().drafts().size() == 0) {
                 ctx.keyspace().drafts().clear();

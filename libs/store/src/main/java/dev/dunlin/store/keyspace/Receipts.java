@@ -287,7 +287,8 @@ public final class Receipts {
         horizonMs = Math.min(horizonMs, horizonMsMax);
     }
 
-    void clear() {
+    /// Forgets all receipts and the horizon, which is safe only together with the data set.
+    public void clear() {
         if (tableBytes.length > 0) {
             database.clear();
             tableBytes = new long[0];
