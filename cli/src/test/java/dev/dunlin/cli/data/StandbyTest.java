@@ -379,7 +379,8 @@ class StandbyTest {
                         "zmpop"));
         assertThat(elsewhere)
                 .as("those that are logged as other commands")
-                .containsExactly("blmpop", "bzmpop", "migrate", "trimslots", "xreadgroup");
+                .containsExactly(
+                        "blmpop", "bzmpop", "migrate", "receipts", "trimslots", "xreadgroup");
     }
 
     @Test

@@ -19,6 +19,11 @@ class DunlinClusterTest extends LocalClusterContract {
     }
 
     @Override
+    boolean mayBeDownAtAFailover() {
+        return false;
+    }
+
+    @Override
     boolean replicasVote() {
         return true;
     }

@@ -51,6 +51,9 @@ abstract class LocalClusterContract {
     /// {@return whether replicas vote in a new cluster}
     abstract boolean replicasVote();
 
+    /// {@return whether a node can find the cluster down for a moment, if it hears of a failover from the old primary first}
+    abstract boolean mayBeDownAtAFailover();
+
     @BeforeAll
     void start(@TempDir Path shared) throws IOException {
         temp = shared;
@@ -94,16 +97,20 @@ abstract class LocalClusterContract {
             cluster.ok("rebalance", "--weight", added + "=0.05", "--yes");
             assertThat(cluster.slotsOf(added)).isBetween(268, 269);
 
+            assertThat(load.failures()).isEmpty();
             cluster.ok("failover", failing, "--yes");
             assertThat(cluster.roleOf(failing)).isEqualTo("replica");
             load.awaitWrites(200);
+            List<String> ofFailover = load.failures();
+            assertThat(ofFailover)
+                    .allMatch(failure -> mayBeDownAtAFailover() && failure.contains("CLUSTERDOWN"));
 
             cluster.ok("remove-node", added, "--yes");
             assertThat(cluster.status().get("nodes")).hasSize(NODES);
             load.awaitWrites(200);
 
             load.stop();
-            assertThat(load.failures()).isEmpty();
+            assertThat(load.failures()).isEqualTo(ofFailover);
             assertThat(load.lostOrWrong()).isEmpty();
         }
         cluster.ok("check", "--fail-on", "warn");

@@ -21,6 +21,11 @@ class RedisServerClusterTest extends LocalClusterContract {
     }
 
     @Override
+    boolean mayBeDownAtAFailover() {
+        return true;
+    }
+
+    @Override
     boolean replicasVote() {
         return false;
     }
