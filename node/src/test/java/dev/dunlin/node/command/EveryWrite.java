@@ -38,7 +38,7 @@ public final class EveryWrite {
     private static final String IN_A_CLUSTER =
             "SET {a}gone 1; CLUSTER FLUSHSLOT 15495; TRIMSLOTS RANGES 1 0 0; "
                     + "MSET w1 2 w2 1; RPUSH ids 1 2; SORT ids BY w* GET w* STORE sorted; FUNCTION LOAD LIBRARY; "
-                    + "XADD capped MAXLEN ~ 1000 LIMIT 100 * f v";
+                    + "XADD capped MAXLEN ~ 1000 LIMIT 100 * f v; RECEIPTS FLUSH";
 
     private static final Set<String> PLAIN_TYPES =
             Set.of("string", "hash", "list", "set", "zset", "stream", "array", "vectorset");
