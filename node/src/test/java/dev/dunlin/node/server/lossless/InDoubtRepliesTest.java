@@ -111,7 +111,7 @@ class InDoubtRepliesTest {
         }
     }
 
-    /// The replicas cannot sync again, and the statistics begin anew.
+    /// The replicas cannot sync again, and the statistics are reset.
     private void cutReplication() {
         TestNodes.line(old(), "ACL SETUSER default -psync -sync");
         TestNodes.line(old(), "CLIENT KILL TYPE replica");
